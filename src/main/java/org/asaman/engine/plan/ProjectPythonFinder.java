@@ -72,21 +72,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   ///   container image. The fallback applies only on this machine
   Optional<PythonInterpreter> choose(
       List<PythonInterpreter> candidates, boolean onHost, ProgressListener listener) {
-    List<RequestedPythonVersion> requests =
-        inputs.stream()
-            .flatMap(input -> readRequests(input, listener).stream())
-            .distinct()
-            .toList();
+    List<RequestedPythonVersion> requests = readAllRequests(listener);
     Optional<PythonInterpreter> selectedPython =
-        requests.stream()
-            .findFirst()
-            .or(() ->
-                findActiveVenvPython()
-                    .filter(_ -> onHost)
-                    .flatMap(executable ->
-                        RequestedPythonVersion.fromVirtualEnvironment(
-                            executable.resolveSibling("").resolveSibling(""))))
-            .map(request -> findBestMatch(request, candidates));
+        findRequest(onHost).map(request -> findBestMatch(request, candidates));
     selectedPython.ifPresent(python ->
         requests.stream()
             .filter(request -> !request.accepts(python))
@@ -96,6 +84,24 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                         .formatted(request.file(), request.displayName(), python.name().minor()),
                     Hint.of("to select a version, pass `--python`"))));
     return selectedPython;
+  }
+
+  /// Returns the request that [#choose] follows.
+  Optional<RequestedPythonVersion> findRequest(boolean onHost) {
+    return readAllRequests(_ -> {}).stream()
+        .findFirst()
+        .or(() ->
+            findActiveVenvPython()
+                .filter(_ -> onHost)
+                .map(executable -> executable.resolveSibling("").resolveSibling(""))
+                .flatMap(RequestedPythonVersion::fromVirtualEnvironment));
+  }
+
+  private List<RequestedPythonVersion> readAllRequests(ProgressListener listener) {
+    return inputs.stream()
+        .flatMap(input -> readRequests(input, listener).stream())
+        .distinct()
+        .toList();
   }
 
   private static PythonInterpreter findBestMatch(

@@ -83,14 +83,18 @@ record PythonDiscovery(
   }
 
   List<PythonInterpreter> findAll() {
+    return stream().toList();
+  }
+
+  /// Returns the working interpreters, and starts each only when the stream reaches it.
+  Stream<PythonInterpreter> stream() {
     // Skip executables that do not work, such as a Python that is too old or a pyenv shim for an
     // uninstalled version.
     return rootfs
         .map(PythonDiscovery::rootfsExecutables)
         .orElseGet(this::hostExecutables)
         .flatMap(
-            executable -> ExceptionTranslator.tryGet(() -> probe(executable.toString())).stream())
-        .toList();
+            executable -> ExceptionTranslator.tryGet(() -> probe(executable.toString())).stream());
   }
 
   private static Stream<Path> rootfsExecutables(RootfsProgramRunner runner) {

@@ -1,5 +1,9 @@
 package org.asaman.engine.plan;
 
+import java.util.function.Predicate;
+
+import org.asaman.engine.python.RequestedPythonVersion;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +51,8 @@ public record VerificationPythonFinder(
     return find(Scope.ALL, listener);
   }
 
-  /// Returns the Python that the project runs on. Tries the default Python first, and searches
-  /// other installations only if the project needs a different version.
+  /// Returns the Python that the project runs on. Tries the default Python first, and then other
+  /// installations until one fits.
   PythonInterpreter findTarget(ProgressListener listener) {
     try {
       List<ProgressEvent> events = new ArrayList<>();
@@ -129,14 +133,38 @@ public record VerificationPythonFinder(
         request.pythons().isEmpty()
             ? projectFinder
             : new ProjectPythonFinder(List.of(), environment);
+    List<PythonInterpreter> others =
+        scope == Scope.ALL ? installedPythons : findBetter(defaultPython, effectiveFinder, discovery);
     List<PythonInterpreter> candidates =
-        Stream.concat(Stream.of(defaultPython), installedPythons.stream()).toList();
+        Stream.concat(Stream.of(defaultPython), others.stream()).toList();
     PythonInterpreter targetPython =
         effectiveFinder.choose(candidates, rootfs.isEmpty(), listener).orElse(defaultPython);
     return Stream.concat(
             Stream.of(targetPython, defaultPython).distinct(),
-            PythonDiscovery.onePerMinor(installedPythons).stream())
+            PythonDiscovery.onePerMinor(others).stream())
         .toList();
+  }
+
+  /// Returns the first installed Python that is just what the project asks for. Returns none if
+  /// `defaultPython` will do, or if the choice needs a look at all installations.
+  private List<PythonInterpreter> findBetter(
+      PythonInterpreter defaultPython, ProjectPythonFinder finder, PythonDiscovery discovery) {
+    List<RequestedPythonVersion> requested = finder.findRequest(rootfs.isEmpty()).stream().toList();
+    List<VersionSpecifierSet> ranges =
+        request.requirements().stream()
+            .flatMap(file -> DependencyFileReader.requiresPython(file).stream())
+            .toList();
+    Predicate<PythonInterpreter> fits =
+        python ->
+            requested.stream().allMatch(version -> version.accepts(python))
+                && ranges.stream().allMatch(range -> range.contains(Version.parse(python.version())));
+    Predicate<PythonInterpreter> hasRequestedPatch =
+        python ->
+            requested.stream()
+                .allMatch(version -> (python.version() + ".").startsWith(version.version() + "."));
+    return fits.test(defaultPython)
+        ? List.of()
+        : discovery.stream().filter(fits.and(hasRequestedPatch)).findFirst().stream().toList();
   }
 
   /// Returns the first interpreter that satisfies the `requires-python` of every lock file, or

@@ -1,5 +1,7 @@
 package org.asaman.engine.python;
 
+import java.util.Map;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +20,7 @@ record InterpreterInfoParser(
   ///
   /// @throws IllegalArgumentException if the version is malformed, or a value would allow path
   ///   traversal
-  PythonInterpreter parse() throws IOException {
+  PythonInterpreter parse() {
     Path sitePackages = path("site_packages");
     if (sitePackages.isAbsolute()
         || sitePackages.startsWith("..")
@@ -52,12 +54,11 @@ record InterpreterInfoParser(
         programRunner);
   }
 
-  /// Returns `key=value` lines for every property of the interpreter that can affect a wheel's
-  /// bytes. With `--root`, this includes the digest of the whole root file system.
+  /// With `--root`, the fingerprint includes the digest of the whole root file system.
   ///
   /// The kernel version and the install location are omitted. Paths in compiler flags are kept,
   /// because they can end up in extension modules as an rpath.
-  private String computeFingerprint() throws IOException {
+  private PythonFingerprint computeFingerprint() {
     SortedMap<String, String> properties = new TreeMap<>();
     stringMap("markers").forEach((name, value) -> properties.put("marker." + name, value));
     properties.remove("marker.platform_release");
@@ -69,14 +70,12 @@ record InterpreterInfoParser(
     if (!programRunner.isHost()) {
       properties.put("site", programRunner.fingerprint());
     }
-    properties.put("binary.sha256", sha256(path("binary")));
+    Map<String, Path> files = new TreeMap<>();
+    files.put("binary.sha256", programRunner.toHostPath(path("binary")));
     for (Path library : paths("libraries")) {
-      properties.put("library." + library.getFileName() + ".sha256", sha256(library));
+      files.put("library." + library.getFileName() + ".sha256", programRunner.toHostPath(library));
     }
-    StringBuilder lines = new StringBuilder();
-    properties.forEach(
-        (name, value) -> lines.append(name + "=" + value.replaceAll("\\s+", " ") + "\n"));
-    return lines.toString();
+    return new PythonFingerprint(properties, files, fileCache);
   }
 
   /// Returns the PEP 508 marker values. With `--root`, blanks `platform_release` and
@@ -90,9 +89,7 @@ record InterpreterInfoParser(
     return markers;
   }
 
-  private String sha256(Path file) throws IOException {
-    return fileCache.digest(programRunner.toHostPath(file)).hash();
-  }
+  
 
   private String text(String name) {
     return info.path(name).asString("");

@@ -30,7 +30,6 @@ import org.asaman.formats.wheel.WheelTag;
 /// @param libraries shared libraries such as libpython; empty for a statically linked Python
 /// @param configVars the `sysconfig` variables that affect extension modules
 /// @param markers the environment marker values of PEP 508
-/// @param fingerprint sorted `key=value` lines with every property that can affect a wheel
 public record PythonInterpreter(
     Path executable,
     Path binary,
@@ -44,7 +43,7 @@ public record PythonInterpreter(
     List<Path> libraries,
     SortedMap<String, String> configVars,
     SortedMap<String, String> markers,
-    String fingerprint,
+    PythonFingerprint identity,
     ProgramRunner programRunner) {
 
   /// Finds an interpreter on the host and runs it to collect its properties.
@@ -68,6 +67,11 @@ public record PythonInterpreter(
     return new PythonInterpreterInspector(program, environment, programRunner).run(fileCache);
   }
 
+  /// Returns sorted `key=value` lines with every property that can affect a wheel.
+  public String fingerprint() {
+    return identity.text();
+  }
+
   /// Returns a copy whose markers and wheel tags describe another platform. Its paths and
   /// fingerprint remain those of this interpreter.
   public PythonInterpreter withPlatform(String otherPlatform, String machine) {
@@ -86,7 +90,7 @@ public record PythonInterpreter(
         libraries,
         configVars,
         newMarkers,
-        fingerprint,
+        identity,
         programRunner);
   }
 

@@ -90,9 +90,6 @@ record PythonInterpreterInspector(
     }
     try {
       return new InterpreterInfoParser(info, programRunner, fileCache).parse();
-    } catch (IOException e) {
-      throw interpreterError(
-          "failed to read the Python interpreter's files", ProblemFormatter.describe(e));
     } catch (IllegalArgumentException e) {
       throw interpreterError(INVALID_INFO_MESSAGE, String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,7 @@
 package org.asaman.formats.wheel;
 
+import org.asaman.formats.text.ParseMemo;
+
 import static org.asaman.formats.wheel.WheelPath.DATA_DIRECTORY_REGEX;
 
 import java.util.regex.Pattern;
@@ -29,6 +31,8 @@ public enum FileKind {
   private static final String STARTUP_FILE_REGEX =
       "([^/]*\\.(pth|start)|(__pycache__/)?(site|user)customize[./].*)";
 
+  private static final ParseMemo<FileKind> KINDS = new ParseMemo<>(FileKind::classify);
+
   private final Pattern pattern;
 
   FileKind(String regex) {
@@ -36,6 +40,10 @@ public enum FileKind {
   }
 
   public static FileKind of(String path) {
+    return KINDS.parse(path);
+  }
+
+  private static FileKind classify(String path) {
     return Stream.of(values()).filter(kind -> kind.matches(path)).findFirst().orElseThrow();
   }
 
@@ -44,7 +52,7 @@ public enum FileKind {
   }
 
   public static boolean runsAtPythonStartup(String path) {
-    return STARTUP.matches(path);
+    return of(path) == STARTUP;
   }
 
   /// Like [#runsAtPythonStartup], but for a file such as `src/hook.pth` whose destination is

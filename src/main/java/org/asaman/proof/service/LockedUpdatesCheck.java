@@ -109,7 +109,8 @@ record LockedUpdatesCheck(
             changes(),
             new WheelToSdistQuickCheck(
                 new PublishedDistributionFetcher(store, index), options.asamanVersion()),
-            updateCheck.withIndex(index))
+            updateCheck.withIndex(index).start(),
+            updateCheck.listener())
         .run(dependencies);
   }
 

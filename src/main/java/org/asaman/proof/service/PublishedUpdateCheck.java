@@ -1,5 +1,15 @@
 package org.asaman.proof.service;
 
+import org.asaman.proof.check.update.UpdateCheck;
+
+import java.util.stream.Collectors;
+
+import java.util.LinkedHashMap;
+
+import org.asaman.proof.check.update.ReleaseArchives;
+
+import org.asaman.engine.event.ProgressListener;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,14 +45,15 @@ record PublishedUpdateCheck(
     UpdateFileSelector selector,
     ProjectDifference changes,
     WheelToSdistQuickCheck quickCheck,
-    UpdateCheckRunner updateCheck) {
+    UpdateCheck updateCheck,
+    ProgressListener listener) {
   private static final int MAX_CONCURRENT_DOWNLOADS = 8;
 
   /// The results for one updated release.
   ///
   /// @param results for each wheel or sdist, the result of the comparison with the sdist, or an
   ///   error
-  /// @param updates the wheels and sdists to pass to [UpdateCheckRunner]
+  /// @param updates the wheels and sdists to pass to [UpdateCheck]
   record CheckedRelease(
       DependencyToVerify dependency,
       List<WheelVerificationResult> results,
@@ -74,35 +85,66 @@ record PublishedUpdateCheck(
     }
   }
 
-  /// Checks each updated dependency. Starts with a sample of its wheels, and checks the wheels for
-  /// other platforms only if needed.
+  /// Checks each updated dependency. Versions such as `1.0` and `1.0+cpu` share one result.
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
-    List<CheckedRelease> releases = new ArrayList<>(run(dependencies, OtherWheels.SAMPLE));
-    for (OtherWheels more : List.of(OtherWheels.SECOND_PLATFORM, OtherWheels.ALL)) {
-      List<DependencyToVerify> incomplete =
-          releases.stream()
-              .filter(CheckedRelease::needsMoreWheels)
-              .map(CheckedRelease::dependency)
-              .toList();
-      releases.removeIf(CheckedRelease::needsMoreWheels);
-      releases.addAll(run(incomplete, more));
+    Map<Release, List<DependencyToVerify>> byRelease =
+        dependencies.stream()
+            .collect(
+                Collectors.groupingBy(
+                    dependency -> dependency.release().withoutLocal(),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    return ParallelTasks.map(
+            MAX_CONCURRENT_DOWNLOADS, List.copyOf(byRelease.values()), this::checkRelease)
+        .stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /// Starts with a sample of a release's wheels, and checks those for other platforms only if
+  /// needed. All rounds share the open files, and their comparison with the commit.
+  private List<CheckedRelease> checkRelease(List<DependencyToVerify> dependencies)
+      throws InterruptedException {
+    List<CheckedRelease> finished = new ArrayList<>();
+    List<DependencyToVerify> pending = dependencies;
+    try (ReleaseArchives archives = updateCheck.open(pending.getFirst().release().name())) {
+      for (OtherWheels round :
+          List.of(OtherWheels.SAMPLE, OtherWheels.SECOND_PLATFORM, OtherWheels.ALL)) {
+        List<CheckedRelease> releases = check(pending, round, archives);
+        pending = new ArrayList<>();
+        for (CheckedRelease release : releases) {
+          if (round != OtherWheels.ALL && release.needsMoreWheels()) {
+            pending.add(release.dependency());
+          } else {
+            finished.add(release);
+          }
+        }
+      }
+    }
+    return finished;
+  }
+
+  private List<CheckedRelease> check(
+      List<DependencyToVerify> dependencies, OtherWheels otherWheels, ReleaseArchives archives)
+      throws InterruptedException {
+    List<CheckedRelease> releases = new ArrayList<>();
+    for (DependencyToVerify dependency : dependencies) {
+      releases.add(screen(dependency, otherWheels, archives));
+    }
+    List<PackageUpdate> updates =
+        releases.stream().flatMap(release -> release.updates().stream()).toList();
+    if (!updates.isEmpty()) {
+      Map<Release, UpdateCheckResult> results =
+          Map.of(
+              updates.getFirst().release().withoutLocal(),
+              updateCheck.checkRelease(updates, archives, listener));
+      releases.replaceAll(release -> release.mapResults(result -> result.withUpdateFrom(results)));
     }
     return releases;
   }
 
-  private List<CheckedRelease> run(List<DependencyToVerify> dependencies, OtherWheels otherWheels)
-      throws InterruptedException {
-    List<CheckedRelease> releases =
-        ParallelTasks.map(
-            MAX_CONCURRENT_DOWNLOADS, dependencies, dependency -> screen(dependency, otherWheels));
-    Map<Release, UpdateCheckResult> updates =
-        updateCheck.run(releases.stream().flatMap(release -> release.updates().stream()).toList());
-    return releases.stream()
-        .map(release -> release.mapResults(result -> result.withUpdateFrom(updates)))
-        .toList();
-  }
-
-  private CheckedRelease screen(DependencyToVerify dependency, OtherWheels otherWheels)
+  private CheckedRelease screen(
+      DependencyToVerify dependency, OtherWheels otherWheels, ReleaseArchives archives)
       throws InterruptedException {
     Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
     try {
@@ -111,7 +153,7 @@ record PublishedUpdateCheck(
           ReleaseVerificationPlan.forDependency(dependency, _ -> files.wheels());
       List<WheelVerificationResult> results = new ArrayList<>(plan.knownResults());
       results.removeIf(result -> result.hasCause(VerificationResultCause.NO_WHEEL));
-      Map<WheelToVerify, WheelVerificationResult> wheels = quickCheck.check(plan.wheels());
+      Map<WheelToVerify, WheelVerificationResult> wheels = quickCheck.check(plan.wheels(), archives.files());
       results.addAll(wheels.values());
       if (!files.sdists().isEmpty()) {
         results.addAll(ReleaseVerificationPlan.forSdistOnly(dependency).knownResults());

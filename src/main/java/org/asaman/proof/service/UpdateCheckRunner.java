@@ -32,18 +32,16 @@ public record UpdateCheckRunner(
     ProgressListener listener) {
   /// Checks the updates, and returns one result per release. Local version labels are stripped from
   /// the keys, so `1.0+cpu` becomes `1.0`.
-  public Map<Release, UpdateCheckResult> run(List<PackageUpdate> updates)
-      throws InterruptedException {
-    return run(updates, (_, _) -> {});
-  }
-
-  /// Like [#run(List)], and passes each result to `onResult` as soon as it is known, on any thread.
+  ///
+  /// @param onResult receives each result as soon as it is known, on any thread
   public Map<Release, UpdateCheckResult> run(
       List<PackageUpdate> updates, BiConsumer<Release, UpdateCheckResult> onResult)
       throws InterruptedException {
-    if (updates.isEmpty()) {
-      return Map.of();
-    }
+    return updates.isEmpty() ? Map.of() : start().run(updates, listener, onResult);
+  }
+
+  /// Announces the check, and returns it.
+  UpdateCheck start() {
     listener.onEvent(new ProgressEvent.Stage("comparing updates with their repositories"));
     return new UpdateCheck(
             new UpdateCheck.Resources(
@@ -58,8 +56,7 @@ public record UpdateCheckRunner(
                         GitRetryPolicy.FAIL_FAST)),
                 builders,
                 config,
-                verifyConfig.repository()))
-        .run(updates, listener, onResult);
+                verifyConfig.repository()));
   }
 
   UpdateCheckRunner withIndex(PackageIndexClient newIndex) {

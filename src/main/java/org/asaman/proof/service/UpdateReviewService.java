@@ -143,7 +143,7 @@ public final class UpdateReviewService {
                     changes.findReplacedDependency(update).stream()
                         .flatMap(old -> Stream.of(update.release(), old.release())))
                 .toList());
-    listener.onEvent(new ProgressEvent.Stage("comparing wheels with their source distributions"));
+    
     UpdateCheckRunner updateCheck =
         new UpdateCheckRunner(
             buildService,

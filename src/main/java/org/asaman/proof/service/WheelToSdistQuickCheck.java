@@ -1,5 +1,7 @@
 package org.asaman.proof.service;
 
+import org.asaman.proof.compare.filetree.OpenArchives;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -76,6 +78,14 @@ final class WheelToSdistQuickCheck {
   /// Compares the wheels of one release with their sdist, which is read only once.
   Map<WheelToVerify, WheelVerificationResult> check(List<WheelToVerify> wheels)
       throws InterruptedException {
+    try (OpenArchives archives = new OpenArchives(store, /* extractsSdists= */ false)) {
+      return check(wheels, archives);
+    }
+  }
+
+  /// Like [#check(List)], but leaves the files open for a later check.
+  Map<WheelToVerify, WheelVerificationResult> check(
+      List<WheelToVerify> wheels, OpenArchives archives) throws InterruptedException {
     Map<WheelToVerify, WheelVerificationResult> results = new LinkedHashMap<>();
     Map<WheelToVerify, FetchedWheel> fetchedWheels = new LinkedHashMap<>();
     for (WheelToVerify wheel : wheels) {
@@ -85,7 +95,6 @@ final class WheelToSdistQuickCheck {
         results.put(wheel, createErrorResult(wheel, e.problem()));
       }
     }
-    Map<FetchedSdist, SdistFileTree> openSdists = new HashMap<>();
     Map<FetchedSdist, StaticallyAnalyzedProject> projects = new HashMap<>();
     comparisonPermits.acquire();
     try {
@@ -96,25 +105,23 @@ final class WheelToSdistQuickCheck {
                     fetched.sdist(),
                     sdist ->
                         StaticallyAnalyzedProject.analyze(
-                            openSdists.computeIfAbsent(sdist, this::openSdist),
+                            archives.open(sdist.filename(), sdist.digest()).files(),
                             fetched.name().release()));
         try {
-          results.put(wheel, compare(fetched, projectLoader));
+          results.put(wheel, compare(fetched, projectLoader, archives));
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
           Problem problem = VerificationErrorClassification.toReleaseProblem(wheel.release(), e);
           results.put(wheel, createErrorResult(wheel, problem));
         }
+        archives.closeSurplusWheels();
       });
     } finally {
       comparisonPermits.release();
-      openSdists.values().forEach(SdistFileTree::close);
     }
     return results;
   }
 
-  private SdistFileTree openSdist(FetchedSdist sdist) {
-    return SdistFileTree.read(sdist.filename(), store.verifiedPath(sdist.digest()), store);
-  }
+  
 
   private FetchedWheel fetchWheelAndSdist(WheelToVerify target) {
     ProjectName project = target.release().name();
@@ -144,29 +151,29 @@ final class WheelToSdistQuickCheck {
   }
 
   private WheelVerificationResult compare(
-      FetchedWheel wheel, Supplier<StaticallyAnalyzedProject> projectLoader) {
+      FetchedWheel wheel, Supplier<StaticallyAnalyzedProject> projectLoader, OpenArchives archives) {
     WheelToVerify.Published cacheKey =
         new WheelToVerify.Published(
             wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.sdist().digest().hash()));
     QuickVerificationResult outcome =
         cache
             .find(cacheKey)
-            .orElseGet(() -> cache.put(cacheKey, compareFiles(wheel, projectLoader.get())));
+            .orElseGet(() -> cache.put(cacheKey, compareFiles(wheel, projectLoader.get(), archives)));
     return failUnlessHashMatchesIndex(
         createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome),
         wheel.publishedSha256());
   }
 
   private QuickVerificationResult compareFiles(
-      FetchedWheel wheel, StaticallyAnalyzedProject project) {
-    try (WheelFileTree wheelFiles = new WheelFileTree(wheel.name().fileName(), wheel.file())) {
-      wheelFiles
-          .readBytes(wheelFiles.findDistInfoDirectory(wheel.name().release()) + "METADATA")
-          .map(PackageMetadataHeaders::parse)
-          .ifPresent(headers ->
-              UnlistedDependencyFinder.cacheRequiresDist(store, wheel.sha256(), headers));
-      return WheelToSdistComparer.compare(wheel.name(), wheelFiles, project);
-    }
+      FetchedWheel wheel, StaticallyAnalyzedProject project, OpenArchives archives) {
+    WheelFileTree wheelFiles =
+        (WheelFileTree) archives.open(wheel.name().fileName(), wheel.file()).files();
+    wheelFiles
+        .readBytes(wheelFiles.findDistInfoDirectory(wheel.name().release()) + "METADATA")
+        .map(PackageMetadataHeaders::parse)
+        .ifPresent(
+            headers -> UnlistedDependencyFinder.cacheRequiresDist(store, wheel.sha256(), headers));
+    return WheelToSdistComparer.compare(wheel.name(), wheelFiles, project);
   }
 
   private static WheelVerificationResult createResult(

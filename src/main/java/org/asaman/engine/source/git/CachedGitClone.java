@@ -65,7 +65,10 @@ public final class CachedGitClone implements AutoCloseable {
         format -> {
           GitRunner git = cache.runnerForClone(remote, isSubmodule, format);
           return new GitCommitHistory(
-              git, new GitFetcher(cache.maxBytes(), remote, client, git), new GitObjectReader(git));
+              git,
+              new GitFetcher(cache.maxBytes(), remote, client, git),
+              new GitObjectReader(git, "--batch"),
+              new HashSet<>());
         });
   }
 
@@ -272,7 +275,10 @@ public final class CachedGitClone implements AutoCloseable {
 
   @Override
   public void close() {
-    historiesByFormat.values().forEach(history -> history.objectReader().close());
+    for (GitCommitHistory history : historiesByFormat.values()) {
+      history.objectReader().close();
+      history.fetcher().close();
+    }
     submodules.values().forEach(CachedGitClone::close);
   }
 }

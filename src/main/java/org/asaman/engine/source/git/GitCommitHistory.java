@@ -1,5 +1,7 @@
 package org.asaman.engine.source.git;
 
+import java.util.Set;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,7 +24,10 @@ import org.asaman.engine.source.git.GitRefs.Ref;
 ///
 /// If an ancestor is not found locally, the connecting commits may just be missing. The full
 /// history is therefore fetched before answering "not an ancestor".
-record GitCommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectReader) {
+///
+/// @param ancestors the pairs of a commit and its descendant that git has confirmed
+record GitCommitHistory(
+    GitRunner git, GitFetcher fetcher, GitObjectReader objectReader, Set<List<String>> ancestors) {
   private static final Pattern TREE_PATTERN =
       Pattern.compile("tree (" + GitObjectFormat.OBJECT_ID_REGEX + ")\n");
   private static final Pattern COMMIT_TIME_PATTERN =
@@ -98,8 +103,11 @@ record GitCommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objec
   }
 
   private boolean isAncestorLocally(String commit, String tip) {
+    List<String> pair = List.of(commit, tip);
     return commit.equals(tip)
-        || git.runOptional("merge-base", "--is-ancestor", commit, tip).isPresent();
+        || ancestors.contains(pair)
+        || (git.runOptional("merge-base", "--is-ancestor", commit, tip).isPresent()
+            && ancestors.add(pair));
   }
 
   void walk(

@@ -23,7 +23,7 @@ import org.asaman.formats.problem.Hint;
 
 /// Fetches git objects into a cached clone. Fetches into the same clone are serialized across
 /// threads and processes.
-final class GitFetcher {
+final class GitFetcher implements AutoCloseable {
   /// The `--depth` of the first fetch into a clone. It is usually enough to reach the tag of a
   /// recent release.
   private static final int INITIAL_DEPTH = 50;
@@ -44,6 +44,8 @@ final class GitFetcher {
   private final GitRemoteClient client;
   private final GitRunner git;
   private final Path folder;
+  private final GitObjectReader objects;
+  private boolean hasRefs;
 
   GitFetcher(long maxBytes, GitRemote remote, GitRemoteClient client, GitRunner git) {
     this.maxBytes = maxBytes;
@@ -51,20 +53,12 @@ final class GitFetcher {
     this.client = client;
     this.git = git;
     this.folder = git.folder();
+    this.objects = new GitObjectReader(git, "--batch-check");
   }
 
   Set<String> findMissing(Collection<String> ids) {
-    Set<String> missingIds = new LinkedHashSet<>();
-    git.forEachOutputLine(
-        String.join("\n", ids) + "\n",
-        line -> {
-          if (line.endsWith(" missing")) {
-            missingIds.add(line.substring(0, line.indexOf(' ')));
-          }
-        },
-        "cat-file",
-        "--batch-check",
-        "--buffer");
+    Set<String> missingIds = new LinkedHashSet<>(ids);
+    missingIds.removeIf(objects::has);
     return missingIds;
   }
 
@@ -72,11 +66,12 @@ final class GitFetcher {
   /// On a later fetch, that option would truncate the existing history.
   void fetchRecentHistory(Collection<String> ids) {
     withFetchLock(() -> {
-      if (git.run("for-each-ref", "--count=1").isEmpty()) {
+      if (!hasRefs && git.run("for-each-ref", "--count=1").isEmpty()) {
         fetch(toRefspecs(ids), "noop", "--filter=blob:none", "--depth=" + INITIAL_DEPTH);
       } else {
         fetch(toRefspecs(findMissing(ids)), "default", "--filter=tree:0", "--update-shallow");
       }
+      hasRefs = true;
     });
   }
 
@@ -213,6 +208,11 @@ final class GitFetcher {
         || (PACK_FILE_PATTERN.matcher(name).matches()
             && !Files.exists(
                 file.resolveSibling(name.substring(0, name.lastIndexOf('.')) + ".idx")));
+  }
+
+  @Override
+  public void close() {
+    objects.close();
   }
 
   private boolean isTooLarge() {

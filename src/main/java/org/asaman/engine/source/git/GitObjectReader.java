@@ -1,5 +1,9 @@
 package org.asaman.engine.source.git;
 
+import org.asaman.formats.problem.MachineSetupException;
+
+import java.util.Objects;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.EOFException;
@@ -14,9 +18,10 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.jspecify.annotations.Nullable;
 
-/// Reads git objects through one long-running `git cat-file --batch` process.
+/// Asks one long-running `git cat-file` process about git objects.
 final class GitObjectReader implements AutoCloseable {
   private final GitRunner git;
+  private final String mode;
   private @Nullable Process process;
   private @Nullable ShutdownHook shutdownHook;
 
@@ -27,27 +32,24 @@ final class GitObjectReader implements AutoCloseable {
     WRONG_TYPE
   }
 
-  GitObjectReader(GitRunner git) {
+  /// @param mode `--batch` for [#copy], or `--batch-check` for [#has]
+  GitObjectReader(GitRunner git, String mode) {
     this.git = git;
+    this.mode = mode;
+  }
+
+  synchronized boolean has(String id) {
+    try {
+      return readHeader(id).length == 3;
+    } catch (IOException e) {
+      throw closeAfter(e);
+    }
   }
 
   synchronized CopyResult copy(String id, String type, long maxBytes, OutputStream out) {
-    if (Thread.currentThread().isInterrupted()) {
-      throw new CancellationException("interrupted while reading a repository");
-    }
     try {
-      if (process == null) {
-        Process newProcess =
-            git.processBuilder("cat-file", "--batch")
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        process = newProcess;
-        shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(newProcess));
-      }
-      process.getOutputStream().write((id + "\n").getBytes(UTF_8));
-      process.getOutputStream().flush();
-      InputStream stdout = process.getInputStream();
-      String[] header = readLine(stdout).split(" ", -1);
+      String[] header = readHeader(id);
+      InputStream stdout = Objects.requireNonNull(process).getInputStream();
       if (header.length != 3) {
         return CopyResult.MISSING;
       }
@@ -61,11 +63,31 @@ final class GitObjectReader implements AutoCloseable {
       var _ = readLine(stdout);
       return CopyResult.COPIED;
     } catch (IOException e) {
-      close();
-      throw GitCloneCache.asCacheError(
-          AsamanException.badFile(
-              git.folder(), "cannot be read", e, Hint.of("delete it, and try again")));
+      throw closeAfter(e);
     }
+  }
+
+  /// Returns an object's id, type and size, or two words if it is missing.
+  private String[] readHeader(String id) throws IOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException("interrupted while reading a repository");
+    }
+    if (process == null) {
+      Process newProcess =
+          git.processBuilder("cat-file", mode).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      process = newProcess;
+      shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(newProcess));
+    }
+    process.getOutputStream().write((id + "\n").getBytes(UTF_8));
+    process.getOutputStream().flush();
+    return readLine(process.getInputStream()).split(" ", -1);
+  }
+
+  private MachineSetupException closeAfter(IOException error) {
+    close();
+    return GitCloneCache.asCacheError(
+        AsamanException.badFile(
+            git.folder(), "cannot be read", error, Hint.of("delete it, and try again")));
   }
 
   private static String readLine(InputStream in) throws IOException {

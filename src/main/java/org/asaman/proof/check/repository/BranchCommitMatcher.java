@@ -1,5 +1,11 @@
 package org.asaman.proof.check.repository;
 
+import org.asaman.engine.source.git.CachedGitClone;
+
+import org.asaman.engine.index.DistributionFile;
+
+import org.asaman.formats.problem.AsamanException;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +101,25 @@ public record BranchCommitMatcher(
   }
 
   /// Returns the most similar commit that fits the release better than the one in `original`.
-  Optional<Match> find(GitRepositoryCheckResult original) throws InterruptedException {
+  public static Optional<Match> search(
+      CachedGitClone clone,
+      Release release,
+      DistributionFile file,
+      SdistOrWheelWithGitBlobIds files,
+      GitRepositoryCheckResult original,
+      Optional<ReleaseBaseline> baseline,
+      GitRepositoryCheck.FileComparison comparison)
+      throws InterruptedException {
+    try {
+      ReleaseCommitFinder finder = ReleaseCommitFinder.of(clone, release, files, file.uploadTime());
+      return new BranchCommitMatcher(release, finder, files, comparison, baseline).find(original);
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Match> find(GitRepositoryCheckResult original) throws InterruptedException {
     Set<String> seenCommits = new HashSet<>();
     for (ReleaseCommitFinder.Scope scope : ReleaseCommitFinder.Scope.values()) {
       for (CandidateCommit candidate : finder.findSimilar(scope, MAX_COMPARED_COMMITS)) {

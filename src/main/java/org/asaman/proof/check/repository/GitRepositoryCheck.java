@@ -1,5 +1,7 @@
 package org.asaman.proof.check.repository;
 
+import org.asaman.engine.source.git.OpenClones;
+
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,6 +73,7 @@ public final class GitRepositoryCheck {
   /// @param checksHistory whether to report that the release's tag has moved, or that earlier
   ///   releases declare another repository
   private record CheckRequest(
+      OpenClones clones,
       Release release,
       Optional<Instant> uploadTime,
       boolean checksHistory,
@@ -118,6 +121,10 @@ public final class GitRepositoryCheck {
         new GitCloneCache(cache, environment, new GitHostAllowlist(config.hosts()), retryPolicy);
   }
 
+  public GitCloneCache cloneCache() {
+    return cloneCache;
+  }
+
   /// Compares a release with its Git repository. Problems such as an unreachable repository are
   /// reported in the result.
   ///
@@ -134,9 +141,11 @@ public final class GitRepositoryCheck {
       return GitRepositoryCheckResult.ofEarlyFailure(
           ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
-    try (files) {
+    try (files;
+        OpenClones clones = new OpenClones(this::cloneCache)) {
       return check(
           new CheckRequest(
+              clones,
               release, file.uploadTime(), /* checksHistory= */ true, files, comparison),
           file);
     }
@@ -144,6 +153,7 @@ public final class GitRepositoryCheck {
 
   /// Compares an open archive with repositories that the caller has chosen.
   public GitRepositoryCheckResult checkIn(
+      OpenClones clones,
       List<DeclaredSourceRepository> repositories,
       Release release,
       DistributionFile file,
@@ -152,7 +162,7 @@ public final class GitRepositoryCheck {
       throws InterruptedException {
     return checkInOrder(
         repositories,
-        new CheckRequest(release, file.uploadTime(), /* checksHistory= */ false, files, comparison),
+        new CheckRequest(clones, release, file.uploadTime(), /* checksHistory= */ false, files, comparison),
         _ -> {});
   }
 
@@ -179,99 +189,6 @@ public final class GitRepositoryCheck {
       result = result.withAddedRemark("the attestation was not used: " + reason);
     }
     return result;
-  }
-
-  /// Searches the branches of `remote` for a commit that fits the release better than the one in
-  /// `original`, as [BranchCommitMatcher] describes. Returns empty if there is none.
-  public Optional<BranchCommitMatcher.Match> findBranchCommit(
-      Release release,
-      DistributionFile file,
-      SdistOrWheelWithGitBlobIds files,
-      GitRemote remote,
-      GitRepositoryCheckResult original,
-      Optional<ReleaseBaseline> baseline,
-      FileComparison comparison)
-      throws InterruptedException {
-    try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      ReleaseCommitFinder finder =
-          ReleaseCommitFinder.of(gitClone, release, files, file.uploadTime());
-      return new BranchCommitMatcher(release, finder, files, comparison, baseline).find(original);
-    } catch (AsamanException e) {
-      e.rethrowIfTransient();
-      return Optional.empty();
-    }
-  }
-
-  /// Returns whether the commit of `source` is older or newer than the commit of `baseline`. The
-  /// commit must have been fetched by an earlier check.
-  ///
-  /// @throws AsamanException if the repository cannot be read again
-  public ReleaseBaseline.Order compareWithBaseline(
-      GitRemote remote, SourceRevision source, ReleaseBaseline baseline) {
-    try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      GitRefs refs = gitClone.refs();
-      boolean isReleaseLine =
-          source.tag().isPresent()
-              || refs.mainBranches().stream()
-                  .anyMatch(main -> source.branch().equals(Optional.of(main.name())));
-      return source
-          .commit()
-          .flatMap(gitClone::findCommit)
-          .map(commit -> baseline.compare(gitClone, refs, commit, isReleaseLine))
-          .orElse(ReleaseBaseline.Order.UNKNOWN);
-    }
-  }
-
-  /// Reads from a commit while its repository is open.
-  public interface CommitReader<T> {
-    T read(GitCommitTree commit, String projectDirectory) throws InterruptedException;
-  }
-
-  /// Opens a commit that an earlier check has fetched. Returns empty if its content is invalid.
-  ///
-  /// @param tag the tag that the commit had in that check
-  public <T> Optional<T> readCommit(
-      GitRemote remote, SourceRevision source, Optional<String> tag, CommitReader<T> reader)
-      throws InterruptedException {
-    try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      Optional<GitCommit> commit = source.commit().flatMap(gitClone::findCommit);
-      return commit.isEmpty()
-          ? Optional.empty()
-          : Optional.of(reader.read(gitClone.openTree(commit.get(), tag), source.subdirectory()));
-    } catch (AsamanException e) {
-      e.rethrowIfTransient();
-      return Optional.empty();
-    }
-  }
-
-  /// Asks the code host whether `remote` redirects to `target`, or has the same owner. If `remote`
-  /// does not exist, compares only the two URLs.
-  ///
-  /// @throws AsamanException if the host does not answer
-  public RepositoryRelation relate(GitRemote remote, GitRemote target) {
-    try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      return gitClone.relateTo(target);
-    } catch (AsamanException e) {
-      if (remote.isNotFoundError(e)) {
-        return RepositoryRelation.ofNames(remote, target);
-      }
-      throw e;
-    }
-  }
-
-  /// Returns the repository's branches and tags, which are cached for the whole run. Returns empty
-  /// if they cannot be fetched.
-  public Optional<GitRefs> findRefs(GitRemote remote) {
-    try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      return ExceptionTranslator.tryGet(gitClone::refs);
-    }
-  }
-
-  /// Whether the whole code host of `remote` is down, or blocked by the user's network.
-  public boolean isHostDown(GitRemote remote) {
-    try (CachedGitClone gitClone = cloneCache.open(remote)) {
-      return gitClone.isServerDown();
-    }
   }
 
   /// Warns about the publisher attestations that could not be used to find a repository, such as
@@ -382,7 +299,8 @@ public final class GitRepositoryCheck {
     SourceRevision source = SourceRevision.of(claim.remote().toString(), claim.declaredBy());
     Optional<ComparedCommit> bestMatch = Optional.empty();
     boolean lacksProject = false;
-    try (CachedGitClone gitClone = cloneCache.open(claim.remote())) {
+    CachedGitClone gitClone = request.clones().open(claim.remote());
+    try {
       ReleaseCommitFinder commitFinder =
           ReleaseCommitFinder.of(
               gitClone, request.release(), request.files(), request.uploadTime());

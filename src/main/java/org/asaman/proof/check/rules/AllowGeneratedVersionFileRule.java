@@ -81,7 +81,8 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
     String fileName = ArchiveMemberPaths.fileName(path);
     // Only a Python or plain text file may hold the version. Plain text must not contain `#`, which
     // starts a comment only in Python.
-    if (!fileName.matches("[^.]+(\\.(py|txt))?")
+    if (!isConfiguredVersionFile(trees, path)
+        || !fileName.matches("[^.]+(\\.(py|txt))?")
         || FileKind.runsAtPythonStartup(fileName)
         || !trees.publishedContentMatches(
             path,
@@ -92,8 +93,7 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
                         : !FileContentClassifier.decodeLatin1(content).contains("#")))) {
       return false;
     }
-    if (!isConfiguredVersionFile(trees, path)
-        || trees.shadowsModuleOrPackage(path)
+    if (trees.shadowsModuleOrPackage(path)
         || hasCodeInNewComments(trees, path)) {
       return false;
     }

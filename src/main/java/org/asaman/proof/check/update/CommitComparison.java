@@ -1,5 +1,11 @@
 package org.asaman.proof.check.update;
 
+import org.asaman.engine.source.git.CachedGitClone;
+
+import org.asaman.formats.problem.ExceptionTranslator;
+
+import org.asaman.engine.source.git.GitCommit;
+
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -28,12 +34,12 @@ import org.asaman.proof.result.GitRepositoryCheckResult.ProblemReason;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// The comparison of one sdist or wheel with the git commit of its release. Creating it runs no
-/// build. [#compare] can reopen the commit later, to compare other files or to build it.
+/// build. [#compare] can read the commit later, to compare other files or to build it.
 ///
 /// @param candidates the repositories to try
 /// @param byCommit the result for each commit that was tried, keyed by commit ID and directory
 record CommitComparison(
-    Supplier<GitRepositoryCheck> repositories,
+    ReleaseArchives archives,
     Release release,
     DistributionFile file,
     RepositoryClaims candidates,
@@ -47,7 +53,6 @@ record CommitComparison(
   static CommitComparison of(
       ReleaseArchives archives, Release release, DistributionFile file, RepositoryClaims candidates)
       throws InterruptedException {
-    Supplier<GitRepositoryCheck> repositories = archives.resources().repositories();
     Digest digest = archives.download(file);
     Map<List<String>, ComparedCommit> byCommit = new HashMap<>();
     GitRepositoryCheckResult result;
@@ -59,9 +64,12 @@ record CommitComparison(
                       ? ProblemReason.NO_REPOSITORY
                       : ProblemReason.HOST_NOT_ALLOWED,
                   candidates.disallowedUrl().orElse(""))
-              : repositories
+              : archives
+                  .resources()
+                  .repositories()
                   .get()
                   .checkIn(
+                      archives.clones(),
                       candidates.repositories(),
                       release,
                       file,
@@ -81,7 +89,7 @@ record CommitComparison(
               ProblemReason.UNREADABLE, ProblemFormatter.oneLine(e.problem()));
     }
     return new CommitComparison(
-        repositories,
+        archives,
         release,
         file,
         candidates,
@@ -93,11 +101,11 @@ record CommitComparison(
   /// Creates a failed comparison, for an update whose sdist or wheel could not be downloaded.
   static CommitComparison ofUnread(
       PackageUpdate update,
-      Supplier<GitRepositoryCheck> repositories,
+      ReleaseArchives archives,
       GitRepositoryCheckResult failure) {
     DistributionFile file = update.source();
     return new CommitComparison(
-        repositories,
+        archives,
         update.release(),
         file,
         RepositoryClaims.NONE,
@@ -111,24 +119,22 @@ record CommitComparison(
   ///
   /// @param baseline the previous release, which the commit must not be older than; empty to allow
   ///   any commit
-  CommitComparison orBranchCommit(ReleaseArchives archives, Optional<ReleaseBaseline> baseline)
+  CommitComparison orBranchCommit(Optional<ReleaseBaseline> baseline)
       throws InterruptedException {
     if (differences().isEmpty() || !BranchCommitMatcher.mayImprove(result)) {
       return this;
     }
-    return repositories
-        .get()
-        .findBranchCommit(
+    return BranchCommitMatcher.search(
+            openClone(),
             release,
             file,
             archives.open(file),
-            remote(),
             result,
             baseline,
             CommitComparison::compareWithoutBuild)
         .map(match ->
             new CommitComparison(
-                repositories,
+                archives,
                 release,
                 file,
                 candidates,
@@ -161,9 +167,17 @@ record CommitComparison(
 
   /// Returns whether the commit is older or newer than the commit of the previous release.
   ReleaseBaseline.Order compareWith(ReleaseBaseline baseline) {
-    return repositories
-        .get()
-        .compareWithBaseline(remote(), result.source().orElseThrow(), baseline);
+    CachedGitClone clone = openClone();
+    GitRefs refs = clone.refs();
+    GitRepositoryCheckResult.SourceRevision source = result.source().orElseThrow();
+    boolean isReleaseLine =
+        source.tag().isPresent()
+            || refs.mainBranches().stream()
+                .anyMatch(main -> source.branch().equals(Optional.of(main.name())));
+    return commitId()
+        .flatMap(clone::findCommit)
+        .map(commit -> baseline.compare(clone, refs, commit, isReleaseLine))
+        .orElse(ReleaseBaseline.Order.UNKNOWN);
   }
 
   private static Optional<List<String>> commitKey(GitRepositoryCheckResult result) {
@@ -179,7 +193,7 @@ record CommitComparison(
     return result.problems().stream()
         .filter(RepositoryProblem::isUnanswered)
         .findFirst()
-        .filter(_ -> byCommit.isEmpty() && repositories.get().isHostDown(remote()));
+        .filter(_ -> byCommit.isEmpty() && openClone().isServerDown());
   }
 
   boolean has(ProblemReason reason) {
@@ -199,28 +213,41 @@ record CommitComparison(
         ReleaseToCommitComparer.compare(release, otherFiles, commit, directory, builders, config));
   }
 
-  /// Reopens the compared commit and passes it to `reader`. Returns empty if no commit was found,
-  /// or it cannot be read.
-  <T> Optional<T> readCommit(GitRepositoryCheck.CommitReader<T> reader)
-      throws InterruptedException {
-    Optional<ComparedCommit> commit = commitKey(result).map(byCommit::get);
-    return commit.isEmpty()
-        ? Optional.empty()
-        : repositories
-            .get()
-            .readCommit(remote(), result.source().orElseThrow(), commit.get().tag(), reader);
+  interface CommitReader<T> {
+    T read(GitCommitTree commit, String projectDirectory) throws InterruptedException;
+  }
+
+  /// Passes the compared commit to `reader`. Returns empty if no commit was found, or it cannot be
+  /// read.
+  <T> Optional<T> readCommit(CommitReader<T> reader) throws InterruptedException {
+    ComparedCommit compared = commitKey(result).map(byCommit::get).orElse(null);
+    if (compared == null) {
+      return Optional.empty();
+    }
+    try {
+      CachedGitClone clone = openClone();
+      Optional<GitCommit> commit = commitId().flatMap(clone::findCommit);
+      String directory = result.source().orElseThrow().subdirectory();
+      return commit.isEmpty()
+          ? Optional.empty()
+          : Optional.of(reader.read(clone.openTree(commit.get(), compared.tag()), directory));
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return Optional.empty();
+    }
   }
 
   /// Returns the branches and tags of the repository in which the commit was found.
   Optional<GitRefs> findRefs() {
-    return repositories.get().findRefs(remote());
+    return ExceptionTranslator.tryGet(openClone()::refs);
   }
 
-  private GitRemote remote() {
+  private CachedGitClone openClone() {
     String url = result.source().orElseThrow().repositoryUrl();
     return candidates.remotes().stream()
         .filter(remote -> remote.toString().equals(url))
         .findFirst()
+        .map(archives.clones()::open)
         .orElseThrow();
   }
 }

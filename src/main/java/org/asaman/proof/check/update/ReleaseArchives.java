@@ -1,5 +1,9 @@
 package org.asaman.proof.check.update;
 
+import org.asaman.engine.source.git.OpenClones;
+
+import org.asaman.proof.compare.filetree.OpenArchives;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -20,16 +24,27 @@ import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 
 /// Opens the wheels and sdists of one package and compares them with their commits, each only once,
-/// so that the wheels of a release share the work on its sdist. This class is not thread-safe.
-final class ReleaseArchives implements AutoCloseable {
+/// so that all checks and wheels of a release share the work. This class is not thread-safe.
+public final class ReleaseArchives implements AutoCloseable {
   private final ProjectName name;
   private final UpdateCheck.Resources resources;
-  private final Map<List<Object>, SdistOrWheelWithGitBlobIds> openFiles = new HashMap<>();
+  private final OpenArchives files;
+  private final OpenClones clones;
   private final Map<List<Object>, CommitComparison> comparisons = new HashMap<>();
 
   ReleaseArchives(ProjectName name, UpdateCheck.Resources resources) {
     this.name = name;
     this.resources = resources;
+    this.files = new OpenArchives(resources.store(), /* extractsSdists= */ true);
+    this.clones = new OpenClones(() -> resources.repositories().get().cloneCache());
+  }
+
+  public OpenArchives files() {
+    return files;
+  }
+
+  OpenClones clones() {
+    return clones;
   }
 
   UpdateCheck.Resources resources() {
@@ -47,13 +62,11 @@ final class ReleaseArchives implements AutoCloseable {
   }
 
   SdistOrWheelWithGitBlobIds open(DistributionFile file) {
-    return open(file.filename(), resources.store().verifiedPath(download(file)));
+    return files.open(file.filename(), download(file));
   }
 
   SdistOrWheelWithGitBlobIds open(String fileName, Path file) {
-    return openFiles.computeIfAbsent(
-        List.of(fileName, file),
-        _ -> SdistOrWheelWithGitBlobIds.read(fileName, file, resources.store()));
+    return files.open(fileName, file);
   }
 
   /// Finds the commit that matches `source` best, and compares the two.
@@ -70,7 +83,7 @@ final class ReleaseArchives implements AutoCloseable {
     CommitComparison comparison = comparisons.get(key);
     if (comparison == null) {
       comparison =
-          CommitComparison.of(this, release, source, repositories).orBranchCommit(this, baseline);
+          CommitComparison.of(this, release, source, repositories).orBranchCommit(baseline);
       comparisons.put(key, comparison);
     }
     return comparison;
@@ -97,24 +110,16 @@ final class ReleaseArchives implements AutoCloseable {
               download(sdist),
               resources.builders().get().getFirst(),
               resources.config());
-      return Optional.of(open(wheel.fileName(), resources.store().verifiedPath(wheel.digest())));
+      return Optional.of(files.open(wheel.fileName(), wheel.digest()));
     } catch (AsamanException e) {
       e.rethrowIfTransient();
       return Optional.empty();
     }
   }
 
-  /// Closes the open wheels to save resources, because a release can have a hundred. The sdist
-  /// stays open.
-  void closeWheels() {
-    openFiles.values().stream()
-        .filter(SdistOrWheelWithGitBlobIds::isWheel)
-        .forEach(SdistOrWheelWithGitBlobIds::close);
-    openFiles.values().removeIf(SdistOrWheelWithGitBlobIds::isWheel);
-  }
-
   @Override
   public void close() {
-    openFiles.values().forEach(SdistOrWheelWithGitBlobIds::close);
+    clones.close();
+    files.close();
   }
 }

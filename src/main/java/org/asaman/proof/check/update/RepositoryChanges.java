@@ -41,7 +41,7 @@ record RepositoryChanges(
   static RepositoryChanges ofUnreadable(
       PackageUpdate update,
       PreviousRelease previous,
-      UpdateCheck.Resources resources,
+      ReleaseArchives archives,
       Problem cause) {
     RepositoryProblem problem =
         new RepositoryProblem(ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause));
@@ -56,7 +56,7 @@ record RepositoryChanges(
         new Selection(RepositoryClaims.NONE, Basis.UPDATE, Optional.of(problem)),
         CommitComparison.ofUnread(
             update,
-            resources.repositories(),
+            archives,
             new GitRepositoryCheckResult(
                 source, List.of(problem), List.of(), List.of(), Optional.empty())),
         previous,

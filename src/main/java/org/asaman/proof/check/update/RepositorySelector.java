@@ -1,5 +1,7 @@
 package org.asaman.proof.check.update;
 
+import org.asaman.engine.source.git.OpenClones;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ final class RepositorySelector {
   private final PackageUpdate update;
   private final PreviousRelease previous;
   private final UpdateCheck.Resources resources;
+  private final OpenClones clones;
   private final Map<List<GitRemote>, RepositoryRelation> relations = new HashMap<>();
 
   /// The error of a host that did not say whether a repository was renamed.
@@ -62,10 +65,11 @@ final class RepositorySelector {
   }
 
   RepositorySelector(
-      PackageUpdate update, PreviousRelease previous, UpdateCheck.Resources resources) {
+      PackageUpdate update, PreviousRelease previous, ReleaseArchives archives) {
     this.update = update;
     this.previous = previous;
-    this.resources = resources;
+    this.resources = archives.resources();
+    this.clones = archives.clones();
   }
 
   /// @param source opens the update's sdist
@@ -310,8 +314,11 @@ final class RepositorySelector {
         List.of(old, target),
         _ -> {
           try {
-            return resources.repositories().get().relate(old, target);
+            return clones.open(old).relateTo(target);
           } catch (AsamanException e) {
+            if (old.isNotFoundError(e)) {
+              return RepositoryRelation.ofNames(old, target);
+            }
             hostError = Optional.of(e.problem());
           }
           return RepositoryRelation.UNRELATED;

@@ -1,5 +1,7 @@
 package org.asaman.proof.check.update;
 
+import java.util.concurrent.Semaphore;
+
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -62,6 +64,7 @@ public final class UpdateCheck {
   private static final int MAX_CONCURRENT_UPDATES = 3;
 
   private final Resources resources;
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT_UPDATES);
 
   /// The services and settings that all parts of the check share.
   ///
@@ -122,9 +125,11 @@ public final class UpdateCheck {
                 MAX_CONCURRENT_UPDATES,
                 List.copyOf(wheelsByRelease.entrySet()),
                 entry -> {
-                  UpdateCheckResult result = checkRelease(entry.getValue(), listener);
-                  onResult.accept(entry.getKey(), result);
-                  return result;
+                  try (ReleaseArchives archives = open(entry.getKey().name())) {
+                    UpdateCheckResult result = checkRelease(entry.getValue(), archives, listener);
+                    onResult.accept(entry.getKey(), result);
+                    return result;
+                  }
                 })
             .iterator();
     Map<Release, UpdateCheckResult> byRelease = new TreeMap<>();
@@ -132,19 +137,28 @@ public final class UpdateCheck {
     return byRelease;
   }
 
-  private UpdateCheckResult checkRelease(List<PackageUpdate> wheels, ProgressListener listener)
+  /// Prepares to read the files and repositories of one release, and of the one that it replaces.
+  public ReleaseArchives open(ProjectName name) {
+    return new ReleaseArchives(name, resources);
+  }
+
+  /// Checks the wheels of one release. Waits while too many other releases are being checked.
+  public UpdateCheckResult checkRelease(
+      List<PackageUpdate> wheels, ReleaseArchives archives, ProgressListener listener)
       throws InterruptedException {
     String subject = wheels.getFirst().release().displayName();
-    listener.onEvent(new ProgressEvent.Phase(subject, "compare"));
     List<UpdateCheckResult> results = new ArrayList<>();
-    try (ReleaseArchives archives =
-        new ReleaseArchives(wheels.getFirst().name().name(), resources)) {
-      Supplier<UpdateIdentity> lockedRelease =
-          new Lazy<>(() -> LockedReleaseHasher.hash(wheels, resources.fetcher().index()));
+    Supplier<UpdateIdentity> lockedRelease =
+        new Lazy<>(() -> LockedReleaseHasher.hash(wheels, resources.fetcher().index()));
+    permits.acquire();
+    try {
+      listener.onEvent(new ProgressEvent.Phase(subject, "compare"));
       for (PackageUpdate wheel : wheels) {
         results.add(check(wheel, archives, lockedRelease));
-        archives.closeWheels();
+        archives.files().closeSurplusWheels();
       }
+    } finally {
+      permits.release();
     }
     listener.onEvent(new ProgressEvent.Waiting(subject));
     return results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
@@ -249,10 +263,10 @@ public final class UpdateCheck {
       Digest _ = archives.download(update.source());
     } catch (AsamanException e) {
       e.rethrowIfTransient();
-      return RepositoryChanges.ofUnreadable(update, previous, resources, e.problem());
+      return RepositoryChanges.ofUnreadable(update, previous, archives, e.problem());
     }
     RepositorySelector.Selection selection =
-        new RepositorySelector(update, previous, resources)
+        new RepositorySelector(update, previous, archives)
             .select(wheel, () -> archives.open(update.source()));
     if (selection.move().isPresent()) {
       RepositoryChanges moved = compareIn(update, selection.move().get(), previous, archives);

@@ -42,11 +42,19 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
   /// @throws AsamanException if the archive is malformed or too large
   public static SdistOrWheelWithGitBlobIds read(
       String fileName, Path archive, DiskCacheStore tempFileStore) {
+    return read(fileName, archive, tempFileStore, /* extractsSdist= */ true);
+  }
+
+  static SdistOrWheelWithGitBlobIds read(
+      String fileName, Path archive, DiskCacheStore tempFileStore, boolean extractsSdist) {
     if (fileName.endsWith(".whl")) {
       WheelFileTree wheel = new WheelFileTree(fileName, archive);
       return new SdistOrWheelWithGitBlobIds(fileName, wheel, wheel::close);
     }
-    SdistFileTree sdist = SdistFileTree.extract(fileName, archive, tempFileStore);
+    SdistFileTree sdist =
+        extractsSdist
+            ? SdistFileTree.extract(fileName, archive, tempFileStore)
+            : SdistFileTree.read(fileName, archive, tempFileStore);
     return new SdistOrWheelWithGitBlobIds(fileName, sdist, sdist::close);
   }
 

@@ -42,7 +42,7 @@ class ExcludeNewerCutoffTest {
         base.libraries(),
         base.configVars(),
         markers,
-        base.fingerprint(),
+        base.identity(),
         base.programRunner());
   }
 
