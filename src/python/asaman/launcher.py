@@ -32,7 +32,7 @@ QUICK_VERIFY_JIT_OPTIONS = [
     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.02",
     "-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05",
 ]
-# The JIT compiler normally profiles running code, to optimise it better later. These options turn that off for `asaman sync`.
+# The JIT compiler normally profiles running code, to optimise it better later. These options turn that off for `asaman sync` and the like.
 # Profiling slows down all code, and `sync` optimises too little code to make up for that.
 # The first option makes the JVM ignore unknown options, in case a future Java removes the others.
 NO_PROFILING_JIT_OPTIONS = [
@@ -125,8 +125,8 @@ def get_jvm_class_data_sharing_archive_path(app_directory: str) -> str:
 def select_jvm_jit_options_for_subcommand(arguments: tuple[str, ...]) -> list[str]:
     if "--quick" in arguments:
         return QUICK_VERIFY_JIT_OPTIONS
-    options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "sync": SYNC_JIT_OPTIONS, "run": SYNC_JIT_OPTIONS,
-                          "review": REVIEW_JVM_OPTIONS, "status": QUICK_VERIFY_JIT_OPTIONS + NO_PROFILING_JIT_OPTIONS}
+    options_by_command = {"build": BUILD_JIT_OPTIONS, "lock": BUILD_JIT_OPTIONS, "review": REVIEW_JVM_OPTIONS}
+    options_by_command.update(dict.fromkeys(("sync", "run", "status", "sbom", "affected", "bundle", "evidence"), SYNC_JIT_OPTIONS))
     return options_by_command.get(arguments[0], SHORT_RUN_JIT_OPTIONS) if arguments else SHORT_RUN_JIT_OPTIONS
 
 

@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.text.ParseMemo;
+
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +36,9 @@ public record DistributionFile(
     Optional<String> yanked,
     Optional<URI> provenance,
     Optional<Hash> metadataHash) {
+  private static final ParseMemo<String> WHEEL_PROJECTS =
+      new ParseMemo<>(name -> ProjectName.normalize(name.split("-", 2)[0]));
+
 
   /// The file name to use if a URL does not end in a valid one.
   private static final String FALLBACK_FILENAME = "file";
@@ -184,13 +189,15 @@ public record DistributionFile(
   /// Parses the version from the file name. Returns empty unless the file is a wheel or sdist of
   /// `project`.
   public Optional<Version> version(ProjectName project) {
+    if (!isWheel()) {
+      return SdistCandidate.of(this, project).map(SdistCandidate::version);
+    }
     // Splitting at dashes is safe for a wheel: its project name and version contain none (PEP 427).
-    String[] parts = filename.split("-", 3);
-    return !isWheel()
-        ? SdistCandidate.of(this, project).map(SdistCandidate::version)
-        : parts.length == 3 && ProjectName.normalize(parts[0]).equals(project.value())
-            ? Version.tryParse(parts[1])
-            : Optional.empty();
+    return WHEEL_PROJECTS.parse(filename).equals(project.value())
+        ? Optional.of(filename.split("-", 3))
+            .filter(parts -> parts.length == 3)
+            .flatMap(parts -> Version.tryParse(parts[1]))
+        : Optional.empty();
   }
 
   public boolean belongsTo(Release release) {

@@ -17,7 +17,7 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
   private static final int MAX_LENGTH = 1000;
 
   private static final int MAX_DISPLAY_LENGTH = 200;
-  private static final Pattern SEPARATOR_PATTERN = Pattern.compile("[-_.]+");
+  
 
   public ProjectName {
     if (value.length() > MAX_LENGTH || !NAME_PATTERN.matcher(value).matches()) {
@@ -39,7 +39,8 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
 
   /// Applies PEP 503 normalization without validating the name. Also used for the names of extras.
   public static String normalize(String name) {
-    return SEPARATOR_PATTERN.matcher(name).replaceAll("-").toLowerCase(Locale.ROOT);
+    String dashed = name.replace('_', '-').replace('.', '-');
+    return (dashed.contains("--") ? dashed.replaceAll("-+", "-") : dashed).toLowerCase(Locale.ROOT);
   }
 
   @Override

@@ -208,10 +208,10 @@ public final class WheelOwnership {
 
   /// Returns the URLs or paths that a published wheel was downloaded from, according to the locks.
   private Stream<URI> origins(WheelFile wheel) {
+    String name = wheel.fileName();
     return locks.stream()
         .flatMap(lock -> lock.publishedWheels().stream())
-        .filter(
-            file -> wheel.file().endsWith(file.filename()) && file.hashes().contains(wheel.hash()))
+        .filter(file -> name.equals(file.filename()) && file.hashes().contains(wheel.hash()))
         .map(DistributionFile::url);
   }
 
