@@ -88,7 +88,7 @@ def test_sync_distinguishes_versions_that_differ_only_in_local_suffix(cpu_gpu_pr
     asaman("sync --no-install --extra gpu")
     asaman("sync --locked --extra cpu", "run:\n  asaman sync --no-install --group=dev --extra=cpu --extra=gpu uv.lock\n", code=1)
     for option, origin in {"": "ours", "--only-binary tensor --accept --reason test": "published"}.items():
-        asaman(f"sync --no-install --extra cpu --extra gpu {option}")
+        assert "has replaced the wheel" not in asaman(f"sync --no-install --extra cpu --extra gpu {option}")
         asaman("sync --locked --extra gpu --no-dev")
         assert installed_package_origins(cpu_gpu_project) == {"base-1": "ours", "tensor-2": origin}
     cpu_gpu_project.run("rm wheels/tensor-2-*; asaman-generate --extra gpu -o ../part.txt; grep -F 'tensor===2 ' ../part.txt; ! grep cpu ../part.txt")

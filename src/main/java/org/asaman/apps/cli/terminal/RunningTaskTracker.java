@@ -136,9 +136,10 @@ final class RunningTaskTracker {
     }
   }
 
-  /// Returns a phrase such as `waiting for example.org, 15s` for each host that is slow right now.
+  /// Returns a phrase such as `waiting for example.org, 15s` for each host that has kept asaman
+  /// waiting for ten seconds.
   static List<String> formatSlowHosts() {
-    return HostWait.listLong().entrySet().stream()
+    return HostWait.listLong(Duration.ofSeconds(10)).entrySet().stream()
         .map(wait ->
             "waiting for "
                 + wait.getKey()

@@ -3,6 +3,7 @@ package org.asaman.engine.build.check;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -209,8 +210,12 @@ public final class PublishedWheelLister {
     return Message.of("cannot compare " + source.subject() + " with its published wheel");
   }
 
+  /// `torch==2` allows `2+cpu` too, so this prefers the requirement that has the sdist's hash.
   private Optional<RequirementLine> findRequirement(SourcePackage source) {
-    return requirements.stream().filter(line -> line.allows(source.release())).findFirst();
+    Hash sdist = Hash.sha256(source.sdist().digest().hash());
+    return requirements.stream()
+        .filter(line -> line.allows(source.release()))
+        .min(Comparator.comparing(line -> !line.allHashes().contains(sdist)));
   }
 
   private WheelContents skip(String reason) {

@@ -11,8 +11,6 @@ import java.util.function.BinaryOperator;
 /// One request to an index or a code host, with all its retries and redirects. Its clock serves the
 /// request's time limit, and the progress display names the hosts that keep asaman waiting.
 public final class HostWait implements AutoCloseable {
-  /// A shorter wait is normal, and is not shown.
-  private static final Duration MIN_SHOWN_TIME = Duration.ofSeconds(10);
 
   private static final Set<HostWait> ACTIVE = ConcurrentHashMap.newKeySet();
 
@@ -33,11 +31,11 @@ public final class HostWait implements AutoCloseable {
     return wait;
   }
 
-  /// Returns the longest current wait for each host, if it has lasted [#MIN_SHOWN_TIME].
-  public static SortedMap<String, Duration> listLong() {
+  /// Returns the longest current wait for each host, if it has lasted at least `minimum`.
+  public static SortedMap<String, Duration> listLong(Duration minimum) {
     SortedMap<String, Duration> waits = new TreeMap<>();
     for (HostWait wait : ACTIVE) {
-      if (wait.elapsed().compareTo(MIN_SHOWN_TIME) >= 0) {
+      if (wait.elapsed().compareTo(minimum) >= 0) {
         waits.merge(wait.host, wait.elapsed(), BinaryOperator.maxBy(Comparator.naturalOrder()));
       }
     }
