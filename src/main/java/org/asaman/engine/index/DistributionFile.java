@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.text.ParseMemo;
-
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +16,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.text.ParseMemo;
 
 /// A wheel, sdist or other file as an index lists it. All properties are unverified claims until
 /// the file is downloaded.
@@ -38,7 +37,6 @@ public record DistributionFile(
     Optional<Hash> metadataHash) {
   private static final ParseMemo<String> WHEEL_PROJECTS =
       new ParseMemo<>(name -> ProjectName.normalize(name.split("-", 2)[0]));
-
 
   /// The file name to use if a URL does not end in a valid one.
   private static final String FALLBACK_FILENAME = "file";

@@ -1,20 +1,18 @@
 package org.asaman.engine.plan;
 
-import java.util.function.Predicate;
-
-import org.asaman.engine.python.RequestedPythonVersion;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
@@ -134,7 +132,9 @@ public record VerificationPythonFinder(
             ? projectFinder
             : new ProjectPythonFinder(List.of(), environment);
     List<PythonInterpreter> others =
-        scope == Scope.ALL ? installedPythons : findBetter(defaultPython, effectiveFinder, discovery);
+        scope == Scope.ALL
+            ? installedPythons
+            : findBetter(defaultPython, effectiveFinder, discovery);
     List<PythonInterpreter> candidates =
         Stream.concat(Stream.of(defaultPython), others.stream()).toList();
     PythonInterpreter targetPython =
@@ -157,7 +157,8 @@ public record VerificationPythonFinder(
     Predicate<PythonInterpreter> fits =
         python ->
             requested.stream().allMatch(version -> version.accepts(python))
-                && ranges.stream().allMatch(range -> range.contains(Version.parse(python.version())));
+                && ranges.stream()
+                    .allMatch(range -> range.contains(Version.parse(python.version())));
     Predicate<PythonInterpreter> hasRequestedPatch =
         python ->
             requested.stream()

@@ -1,10 +1,8 @@
 package org.asaman.engine.python;
 
-import java.util.Map;
-
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.host.cache.FileDependentResultCache;
@@ -88,8 +86,6 @@ record InterpreterInfoParser(
     }
     return markers;
   }
-
-  
 
   private String text(String name) {
     return info.path(name).asString("");

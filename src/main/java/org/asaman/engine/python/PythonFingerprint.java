@@ -18,7 +18,8 @@ public record PythonFingerprint(
     files.forEach((name, file) ->
         values.put(name, ExceptionTranslator.read(file, () -> fileCache.digest(file)).hash()));
     StringBuilder lines = new StringBuilder();
-    values.forEach((name, value) -> lines.append(name + "=" + value.replaceAll("\\s+", " ") + "\n"));
+    values.forEach(
+        (name, value) -> lines.append(name + "=" + value.replaceAll("\\s+", " ") + "\n"));
     return lines.toString();
   }
 }

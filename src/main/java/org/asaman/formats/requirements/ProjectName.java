@@ -17,7 +17,6 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
   private static final int MAX_LENGTH = 1000;
 
   private static final int MAX_DISPLAY_LENGTH = 200;
-  
 
   public ProjectName {
     if (value.length() > MAX_LENGTH || !NAME_PATTERN.matcher(value).matches()) {

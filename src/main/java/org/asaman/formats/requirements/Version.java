@@ -1,7 +1,5 @@
 package org.asaman.formats.requirements;
 
-import org.asaman.formats.text.ParseMemo;
-
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.text.ParseMemo;
 import org.jspecify.annotations.Nullable;
 
 /// A version that is parsed, ordered and formatted according to PEP 440.

@@ -1,11 +1,10 @@
 package org.asaman.formats.wheel;
 
-import org.asaman.formats.text.ParseMemo;
-
 import static org.asaman.formats.wheel.WheelPath.DATA_DIRECTORY_REGEX;
 
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.text.ParseMemo;
 
 /// Classifies a file in a wheel by its path. The first constant that matches wins.
 public enum FileKind {

@@ -1,7 +1,5 @@
 package org.asaman.formats.wheel;
 
-import org.asaman.formats.text.ParseMemo;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +10,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.text.ParseMemo;
 
 /// A wheel's file name (PEP 427), parsed as Python's `packaging` does.
 ///

@@ -1,23 +1,16 @@
 package org.asaman.proof.service;
 
-import org.asaman.proof.check.update.UpdateCheck;
-
-import java.util.stream.Collectors;
-
-import java.util.LinkedHashMap;
-
-import org.asaman.proof.check.update.ReleaseArchives;
-
-import org.asaman.engine.event.ProgressListener;
-
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
@@ -25,6 +18,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.OtherFiles;
+import org.asaman.proof.check.update.ReleaseArchives;
+import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.input.UpdateFileSelector;
@@ -153,7 +148,8 @@ record PublishedUpdateCheck(
           ReleaseVerificationPlan.forDependency(dependency, _ -> files.wheels());
       List<WheelVerificationResult> results = new ArrayList<>(plan.knownResults());
       results.removeIf(result -> result.hasCause(VerificationResultCause.NO_WHEEL));
-      Map<WheelToVerify, WheelVerificationResult> wheels = quickCheck.check(plan.wheels(), archives.files());
+      Map<WheelToVerify, WheelVerificationResult> wheels =
+          quickCheck.check(plan.wheels(), archives.files());
       results.addAll(wheels.values());
       if (!files.sdists().isEmpty()) {
         results.addAll(ReleaseVerificationPlan.forSdistOnly(dependency).knownResults());

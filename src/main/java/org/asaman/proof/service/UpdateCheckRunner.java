@@ -44,19 +44,19 @@ public record UpdateCheckRunner(
   UpdateCheck start() {
     listener.onEvent(new ProgressEvent.Stage("comparing updates with their repositories"));
     return new UpdateCheck(
-            new UpdateCheck.Resources(
-                new PublishedDistributionFetcher(buildService.store(), index),
-                new Lazy<>(() ->
-                    new GitRepositoryCheck(
-                        buildService.store(),
-                        index,
-                        verifyConfig.repository(),
-                        buildService.environment(),
-                        listener,
-                        GitRetryPolicy.FAIL_FAST)),
-                builders,
-                config,
-                verifyConfig.repository()));
+        new UpdateCheck.Resources(
+            new PublishedDistributionFetcher(buildService.store(), index),
+            new Lazy<>(() ->
+                new GitRepositoryCheck(
+                    buildService.store(),
+                    index,
+                    verifyConfig.repository(),
+                    buildService.environment(),
+                    listener,
+                    GitRetryPolicy.FAIL_FAST)),
+            builders,
+            config,
+            verifyConfig.repository()));
   }
 
   UpdateCheckRunner withIndex(PackageIndexClient newIndex) {

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.VerificationPythonFinder;
@@ -143,7 +142,7 @@ public final class UpdateReviewService {
                     changes.findReplacedDependency(update).stream()
                         .flatMap(old -> Stream.of(update.release(), old.release())))
                 .toList());
-    
+
     UpdateCheckRunner updateCheck =
         new UpdateCheckRunner(
             buildService,

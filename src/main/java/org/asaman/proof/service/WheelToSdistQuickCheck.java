@@ -1,7 +1,5 @@
 package org.asaman.proof.service;
 
-import org.asaman.proof.compare.filetree.OpenArchives;
-
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,7 +19,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.quick.WheelToSdistComparer;
-import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.proof.compare.filetree.OpenArchives;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.UnlistedDependencyFinder;
@@ -121,8 +119,6 @@ final class WheelToSdistQuickCheck {
     return results;
   }
 
-  
-
   private FetchedWheel fetchWheelAndSdist(WheelToVerify target) {
     ProjectName project = target.release().name();
     PublishedDistributionFetcher.WheelAndSdist indexFiles = fetcher.findWheelAndSdist(target);
@@ -151,14 +147,17 @@ final class WheelToSdistQuickCheck {
   }
 
   private WheelVerificationResult compare(
-      FetchedWheel wheel, Supplier<StaticallyAnalyzedProject> projectLoader, OpenArchives archives) {
+      FetchedWheel wheel,
+      Supplier<StaticallyAnalyzedProject> projectLoader,
+      OpenArchives archives) {
     WheelToVerify.Published cacheKey =
         new WheelToVerify.Published(
             wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.sdist().digest().hash()));
     QuickVerificationResult outcome =
         cache
             .find(cacheKey)
-            .orElseGet(() -> cache.put(cacheKey, compareFiles(wheel, projectLoader.get(), archives)));
+            .orElseGet(
+                () -> cache.put(cacheKey, compareFiles(wheel, projectLoader.get(), archives)));
     return failUnlessHashMatchesIndex(
         createResult(DistributionFileId.of(wheel.name(), wheel.sha256()), outcome),
         wheel.publishedSha256());

@@ -1,13 +1,6 @@
 package org.asaman.sync.check;
 
-import org.asaman.engine.host.concurrent.Lazy;
-
-import org.asaman.formats.wheel.WheelMetadataReader;
-
-import java.util.function.Supplier;
-
 import java.nio.file.Path;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,10 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.asaman.engine.build.check.WheelCheck;
 import org.asaman.engine.build.loadtest.PackagingTools;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.digest.Digest;
@@ -27,6 +22,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.sync.build.PlannedWheelChecker;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;

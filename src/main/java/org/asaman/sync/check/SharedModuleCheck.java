@@ -1,11 +1,6 @@
 package org.asaman.sync.check;
 
-import java.util.Objects;
-
 import java.nio.file.Path;
-
-import org.asaman.engine.host.cache.DiskCacheStore;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,9 +8,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;

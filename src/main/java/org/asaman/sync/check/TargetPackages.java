@@ -1,7 +1,6 @@
 package org.asaman.sync.check;
 
 import java.nio.file.Path;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,7 +17,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
@@ -35,7 +33,6 @@ final class TargetPackages {
   /// may have no version for them.
   private final Set<ProjectName> unversioned = new HashSet<>();
 
-  
   /// @param plan a plan in which every wheel has been built or downloaded
   /// @param declared the `Requires-Dist` values of each wheel that exists
   TargetPackages(SyncPlan plan, SyncTarget target, Map<Path, List<String>> declared) {

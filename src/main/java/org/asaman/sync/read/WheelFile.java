@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileFactCache;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;

@@ -1,9 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.formats.problem.ExceptionTranslator;
-
-import java.util.function.Function;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
@@ -18,10 +14,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.PathCanonicalizer;
 
 /// Keeps facts about the files of a folder, such as their hashes, so that a later run need not read

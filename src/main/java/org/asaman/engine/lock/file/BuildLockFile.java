@@ -1,7 +1,5 @@
 package org.asaman.engine.lock.file;
 
-import org.asaman.engine.host.concurrent.Lazy;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;

@@ -1,21 +1,19 @@
 package org.asaman.engine.source.git;
 
-import org.asaman.formats.problem.MachineSetupException;
-
-import java.util.Objects;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.apache.commons.io.IOUtils;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.MachineSetupException;
 import org.jspecify.annotations.Nullable;
 
 /// Asks one long-running `git cat-file` process about git objects.
@@ -74,7 +72,9 @@ final class GitObjectReader implements AutoCloseable {
     }
     if (process == null) {
       Process newProcess =
-          git.processBuilder("cat-file", mode).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+          git.processBuilder("cat-file", mode)
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
       process = newProcess;
       shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(newProcess));
     }

@@ -1,11 +1,5 @@
 package org.asaman.proof.check.repository;
 
-import org.asaman.engine.source.git.CachedGitClone;
-
-import org.asaman.engine.index.DistributionFile;
-
-import org.asaman.formats.problem.AsamanException;
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +7,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;

@@ -1,7 +1,5 @@
 package org.asaman.proof.check.repository;
 
-import org.asaman.engine.source.git.OpenClones;
-
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,16 +18,14 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
-import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.git.GitRetryPolicy;
-import org.asaman.engine.source.git.RepositoryRelation;
+import org.asaman.engine.source.git.OpenClones;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
@@ -145,8 +141,7 @@ public final class GitRepositoryCheck {
         OpenClones clones = new OpenClones(this::cloneCache)) {
       return check(
           new CheckRequest(
-              clones,
-              release, file.uploadTime(), /* checksHistory= */ true, files, comparison),
+              clones, release, file.uploadTime(), /* checksHistory= */ true, files, comparison),
           file);
     }
   }
@@ -162,7 +157,8 @@ public final class GitRepositoryCheck {
       throws InterruptedException {
     return checkInOrder(
         repositories,
-        new CheckRequest(clones, release, file.uploadTime(), /* checksHistory= */ false, files, comparison),
+        new CheckRequest(
+            clones, release, file.uploadTime(), /* checksHistory= */ false, files, comparison),
         _ -> {});
   }
 

@@ -29,7 +29,8 @@ public record ReleaseBaseline(
   /// @param isReleaseLine whether `update` is tagged or on a main branch. For such a commit a later
   ///   date is enough: if this release came from a maintenance branch, `update` has only copies of
   ///   its fixes, and does not descend from it
-  public Order compare(CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isReleaseLine) {
+  public Order compare(
+      CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isReleaseLine) {
     List<GitRefs.Ref> tags = new ReleaseGitTagMatcher(release).findMatchingTags(refs.tags());
     // Fast path that avoids downloading the old sdist: the update's commit descends from the old
     // release's tags, and is dated after its upload.

@@ -93,8 +93,7 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
                         : !FileContentClassifier.decodeLatin1(content).contains("#")))) {
       return false;
     }
-    if (trees.shadowsModuleOrPackage(path)
-        || hasCodeInNewComments(trees, path)) {
+    if (trees.shadowsModuleOrPackage(path) || hasCodeInNewComments(trees, path)) {
       return false;
     }
     if (!trees.expected.hasFile(path)) {

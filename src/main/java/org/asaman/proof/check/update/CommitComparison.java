@@ -1,25 +1,20 @@
 package org.asaman.proof.check.update;
 
-import org.asaman.engine.source.git.CachedGitClone;
-
-import org.asaman.formats.problem.ExceptionTranslator;
-
-import org.asaman.engine.source.git.GitCommit;
-
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitRefs;
-import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
@@ -100,9 +95,7 @@ record CommitComparison(
 
   /// Creates a failed comparison, for an update whose sdist or wheel could not be downloaded.
   static CommitComparison ofUnread(
-      PackageUpdate update,
-      ReleaseArchives archives,
-      GitRepositoryCheckResult failure) {
+      PackageUpdate update, ReleaseArchives archives, GitRepositoryCheckResult failure) {
     DistributionFile file = update.source();
     return new CommitComparison(
         archives,
@@ -119,8 +112,7 @@ record CommitComparison(
   ///
   /// @param baseline the previous release, which the commit must not be older than; empty to allow
   ///   any commit
-  CommitComparison orBranchCommit(Optional<ReleaseBaseline> baseline)
-      throws InterruptedException {
+  CommitComparison orBranchCommit(Optional<ReleaseBaseline> baseline) throws InterruptedException {
     if (differences().isEmpty() || !BranchCommitMatcher.mayImprove(result)) {
       return this;
     }

@@ -1,9 +1,5 @@
 package org.asaman.proof.check.update;
 
-import org.asaman.engine.source.git.OpenClones;
-
-import org.asaman.proof.compare.filetree.OpenArchives;
-
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.git.OpenClones;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -20,6 +17,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.WheelAndSdistBuilder;
 import org.asaman.proof.check.repository.ReleaseBaseline;
 import org.asaman.proof.check.repository.RepositoryClaims;
+import org.asaman.proof.compare.filetree.OpenArchives;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult.RepositoryProblem;
 

@@ -39,10 +39,7 @@ record RepositoryChanges(
   /// release was deleted. The result carries the previous release's repository, so that the next
   /// update is still compared with it.
   static RepositoryChanges ofUnreadable(
-      PackageUpdate update,
-      PreviousRelease previous,
-      ReleaseArchives archives,
-      Problem cause) {
+      PackageUpdate update, PreviousRelease previous, ReleaseArchives archives, Problem cause) {
     RepositoryProblem problem =
         new RepositoryProblem(ProblemReason.UNREADABLE, ProblemFormatter.oneLine(cause));
     Optional<SourceRevision> source =

@@ -1,7 +1,5 @@
 package org.asaman.proof.check.update;
 
-import org.asaman.engine.source.git.OpenClones;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitRemote;
+import org.asaman.engine.source.git.OpenClones;
 import org.asaman.engine.source.git.RepositoryRelation;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -64,8 +63,7 @@ final class RepositorySelector {
     UPDATE
   }
 
-  RepositorySelector(
-      PackageUpdate update, PreviousRelease previous, ReleaseArchives archives) {
+  RepositorySelector(PackageUpdate update, PreviousRelease previous, ReleaseArchives archives) {
     this.update = update;
     this.previous = previous;
     this.resources = archives.resources();

@@ -45,7 +45,10 @@ public final class OpenArchives implements AutoCloseable {
   public void closeSurplusWheels() {
     List<Key> wheels =
         archives.keySet().stream().filter(key -> key.fileName().endsWith(".whl")).toList();
-    wheels.stream().skip(MAX_IDLE_WHEELS).map(archives::remove).forEach(SdistOrWheelWithGitBlobIds::close);
+    wheels.stream()
+        .skip(MAX_IDLE_WHEELS)
+        .map(archives::remove)
+        .forEach(SdistOrWheelWithGitBlobIds::close);
   }
 
   @Override
