@@ -52,7 +52,7 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     if (!run.passes()) {
       throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.CHANGES);
     }
-    updates.report(checkedUpdates);
+    updates.report(checkedUpdates, plan);
   }
 
   private List<WheelVerificationResult> check(

@@ -62,7 +62,7 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
     this.plan = checker.plan();
     this.declared =
         new Lazy<>(() ->
-            WheelFacts.read(
+            PerWheelCache.read(
                 plan,
                 checker.engine().store(),
                 "requirements 1",

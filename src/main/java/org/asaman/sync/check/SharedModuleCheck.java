@@ -51,7 +51,7 @@ public record SharedModuleCheck(SyncPlan plan, DiskCacheStore store) {
       return List.of();
     }
     Map<Path, List<String>> modules =
-        WheelFacts.read(plan, store, "modules 1", SharedModuleCheck::listModules);
+        PerWheelCache.read(plan, store, "modules 1", SharedModuleCheck::listModules);
     Set<Release> releases =
         wheels.stream().map(PlannedWheel::lockedRelease).collect(Collectors.toSet());
     Map<List<Release>, WheelVerificationResult> stops = new LinkedHashMap<>();

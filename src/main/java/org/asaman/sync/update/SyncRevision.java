@@ -209,6 +209,11 @@ public final class SyncRevision {
         : Optional.of(this);
   }
 
+  /// Returns the latest commit that changed a hash in the verified file.
+  Optional<SyncRevision> findLastSync(DiskCacheStore store) {
+    return findChanges("--hash=", store).findFirst();
+  }
+
   /// Returns the latest commit that added this wheel's hash to the verified file.
   Optional<SyncRevision> findAdditionOf(Hash wheel, DiskCacheStore store) {
     return findChanges(wheel.toString(), store)

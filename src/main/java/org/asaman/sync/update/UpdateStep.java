@@ -234,7 +234,10 @@ public final class UpdateStep {
   }
 
   /// Reports the result of [#run], once the gate has let the sync pass.
-  public void report(VerificationRunResult run) {
+  public void report(VerificationRunResult run, SyncPlan plan) {
+    DirectReferenceRows.of(plan, engine.store())
+        .map(SyncChange.Checked::new)
+        .ifPresent(log::report);
     if (!run.evaluatedWheels().isEmpty()) {
       log.report(new SyncChange.Checked(run));
     }

@@ -35,6 +35,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
@@ -340,13 +341,16 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
   ///   written files to commit
   private void printSummary(List<SyncChange> changes, Optional<SyncReport> report) {
     List<WheelVerificationVerdict> updates = new ArrayList<>();
+    List<PackageChange> lockChanges = new ArrayList<>();
     for (SyncChange change : changes) {
       if (change instanceof SyncChange.Checked(VerificationRunResult run)) {
         updates.addAll(run.evaluatedWheels());
+        lockChanges.addAll(run.coverage().changes());
       }
     }
     if (!updates.isEmpty()) {
-      createUpdatePrinter().printPassed(new VerificationRunResult(updates, VerificationScope.NONE));
+      VerificationScope scope = VerificationScope.NONE.withChanges(lockChanges);
+      createUpdatePrinter().printPassed(new VerificationRunResult(updates, scope));
     }
     SyncChangeFormatter.formatChanges(changes, report.isPresent()).forEach(console::printWrapped);
     report.map(SyncReportFormatter::formatLines).orElse(List.of()).forEach(console::printWrapped);

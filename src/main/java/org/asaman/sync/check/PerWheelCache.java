@@ -11,8 +11,8 @@ import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
 /// Reads a list from each wheel of a plan, and opens only the wheels that may have changed.
-final class WheelFacts {
-  private WheelFacts() {}
+final class PerWheelCache {
+  private PerWheelCache() {}
 
   /// Returns the list of each wheel that exists.
   ///

@@ -1,0 +1,23 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
+import static org.asaman.proof.check.update.HostedPackageFixture.COPY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.asaman.proof.check.update.HostedPackageFixture.Upload;
+import org.junit.jupiter.api.Test;
+
+/// Tests that a sync prints the same rows as a review.
+class SyncRowsTest extends ReviewTestBase {
+  @Test
+  void namesTheRepositoryAndTheCommitOfAForkOnce() throws Exception {
+    project.start();
+    Upload fork = demo.release("1.1").commitTo(COPY).upload();
+    String source = "git+" + COPY + "@" + fork.commit;
+    project.write("requirements.txt", "demo @ " + source + "\n");
+    project.commit();
+
+    assertExitCode(0, project.sync(), "not from an index", "source: the index ->", source);
+    assertThat(project.sync().out()).doesNotContain("source:");
+  }
+}
