@@ -35,7 +35,7 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     // Check old wheels too, because a merge can bring two together that are both in the project.
     List<WheelVerificationResult> results =
         new ArrayList<>(
-            new SharedModuleCheck(plan, engine.store())
+            new SharedModuleCheck(plan, engine)
                 .run(plan.request().locked() ? List.of() : plan.wheels()));
     if (results.isEmpty() && newWheels.isEmpty() && checkedUpdates.evaluatedWheels().isEmpty()) {
       return;

@@ -2,9 +2,11 @@ package org.asaman.engine.plan;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
@@ -163,9 +165,16 @@ public record VerificationPythonFinder(
         python ->
             requested.stream()
                 .allMatch(version -> (python.version() + ".").startsWith(version.version() + "."));
-    return fits.test(defaultPython)
-        ? List.of()
-        : discovery.stream().filter(fits.and(hasRequestedPatch)).findFirst().stream().toList();
+    if (fits.test(defaultPython)) {
+      return List.of();
+    }
+    // Without a request, `Scope.ALL` considers only the first Python of each minor version too.
+    Set<String> minors = new HashSet<>();
+    return discovery.stream()
+        .filter(python -> !requested.isEmpty() || minors.add(python.name().minor()))
+        .filter(fits.and(hasRequestedPatch))
+        .limit(1)
+        .toList();
   }
 
   /// Returns the first interpreter that satisfies the `requires-python` of every lock file, or

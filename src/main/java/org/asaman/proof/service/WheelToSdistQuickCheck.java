@@ -74,14 +74,8 @@ final class WheelToSdistQuickCheck {
   }
 
   /// Compares the wheels of one release with their sdist, which is read only once.
-  Map<WheelToVerify, WheelVerificationResult> check(List<WheelToVerify> wheels)
-      throws InterruptedException {
-    try (OpenArchives archives = new OpenArchives(store, /* extractsSdists= */ false)) {
-      return check(wheels, archives);
-    }
-  }
-
-  /// Like [#check(List)], but leaves the files open for a later check.
+  ///
+  /// @param archives keeps the files open for a later check
   Map<WheelToVerify, WheelVerificationResult> check(
       List<WheelToVerify> wheels, OpenArchives archives) throws InterruptedException {
     Map<WheelToVerify, WheelVerificationResult> results = new LinkedHashMap<>();

@@ -20,6 +20,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
+import org.asaman.proof.compare.filetree.OpenArchives;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
@@ -132,8 +133,7 @@ record WheelVerificationPipeline(
     List<Integer> planIndexes = IntStream.range(0, plans.size()).boxed().toList();
     ParallelTasks.InterruptibleFunction<Integer, ReleaseVerificationPlan> runQuickCheck =
         i -> {
-          quickCheck
-              .check(pendingWheelsByPlan.get(i))
+          compareWithSdist(pendingWheelsByPlan.get(i))
               .forEach((wheel, result) -> quickResults.put(wheel, adjustQuickResult.apply(result)));
           JvmHeapTrimmer.collectGarbageIfHeapGrew();
           return plans.get(i);
@@ -187,8 +187,15 @@ record WheelVerificationPipeline(
             plan ->
                 Stream.concat(
                         plan.knownResults().stream(),
-                        quickCheck.check(plan.wheels()).values().stream())
+                        compareWithSdist(plan.wheels()).values().stream())
                     .toList()));
+  }
+
+  private Map<WheelToVerify, WheelVerificationResult> compareWithSdist(List<WheelToVerify> wheels)
+      throws InterruptedException {
+    try (OpenArchives archives = new OpenArchives(fetcher.store(), /* extractsSdists= */ false)) {
+      return quickCheck.check(wheels, archives);
+    }
   }
 
   private static List<WheelVerificationResult> flatten(

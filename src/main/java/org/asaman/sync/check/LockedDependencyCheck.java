@@ -63,10 +63,7 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
     this.declared =
         new Lazy<>(() ->
             PerWheelCache.read(
-                plan,
-                checker.engine().store(),
-                "requirements 1",
-                wheel -> WheelMetadataReader.readHeaders(wheel).values("Requires-Dist")));
+                plan, checker.engine(), "requirements", LockedDependencyCheck::readRequirements));
     for (PackageBuildOutcome.Wheel wheel :
         PackageBuildOutcome.builtWheels(checker.results().outcomes())) {
       wheel
@@ -79,6 +76,14 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
                       .flatMap(text -> Requirement.tryParse(text).stream())
                       .toList()));
     }
+  }
+
+  /// Omits a value with a NUL, which is no valid requirement.
+  private static Optional<List<String>> readRequirements(Path wheel) {
+    return Optional.of(
+        WheelMetadataReader.readHeaders(wheel).values("Requires-Dist").stream()
+            .filter(value -> !value.contains("\0"))
+            .toList());
   }
 
   @Override

@@ -4,9 +4,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileFactCache;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 
@@ -14,17 +15,24 @@ import org.asaman.sync.read.WheelFile;
 final class PerWheelCache {
   private PerWheelCache() {}
 
-  /// Returns the list of each wheel that exists.
+  /// Returns the list of each wheel that exists and is readable.
   ///
-  /// @param kind names the list in the cache. Change it whenever `reader` gives other results
+  /// @param kind names the list in the cache, which each version of asaman has to itself
+  /// @param reader returns texts without NUL, or empty for an unreadable wheel
   static Map<Path, List<String>> read(
-      SyncPlan plan, DiskCacheStore store, String kind, Function<Path, List<String>> reader) {
-    FileFactCache facts = new FileFactCache(store, kind, plan.request().output());
+      SyncPlan plan,
+      WheelBuildService engine,
+      String kind,
+      Function<Path, Optional<List<String>>> reader) {
+    FileFactCache facts =
+        new FileFactCache(engine.store(), kind + " " + engine.program(), plan.request().output());
     Map<Path, List<String>> lists = new HashMap<>();
     for (WheelFile wheel : plan.files()) {
       if (wheel.exists()) {
-        String text = facts.get(wheel.file(), file -> String.join("\0", reader.apply(file)));
-        lists.put(wheel.file(), text.isEmpty() ? List.of() : List.of(text.split("\0")));
+        facts
+            .get(wheel.file(), file -> reader.apply(file).map(list -> String.join("\0", list)))
+            .map(text -> text.isEmpty() ? List.<String>of() : List.of(text.split("\0")))
+            .ifPresent(list -> lists.put(wheel.file(), list));
       }
     }
     facts.save();

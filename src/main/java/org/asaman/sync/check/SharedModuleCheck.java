@@ -8,11 +8,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
@@ -36,7 +35,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Finds the modules that two wheels would install at one path with different bytes. No environment
 /// can then equal both wheels. The package whose name sorts last wins, as in `VenvFileVerifier`.
-public record SharedModuleCheck(SyncPlan plan, DiskCacheStore store) {
+public record SharedModuleCheck(SyncPlan plan, WheelBuildService engine) {
   /// Two wheels that have a module at the same path, in the order of their names.
   private record Pair(PlannedWheel loser, PlannedWheel winner) {
     List<Release> releases() {
@@ -51,7 +50,7 @@ public record SharedModuleCheck(SyncPlan plan, DiskCacheStore store) {
       return List.of();
     }
     Map<Path, List<String>> modules =
-        PerWheelCache.read(plan, store, "modules 1", SharedModuleCheck::listModules);
+        PerWheelCache.read(plan, engine, "modules", SharedModuleCheck::listModules);
     Set<Release> releases =
         wheels.stream().map(PlannedWheel::lockedRelease).collect(Collectors.toSet());
     Map<List<Release>, WheelVerificationResult> stops = new LinkedHashMap<>();
@@ -67,10 +66,12 @@ public record SharedModuleCheck(SyncPlan plan, DiskCacheStore store) {
   }
 
   /// Reads only the wheel's list of files, as few wheels share a path.
-  private static List<String> listModules(Path wheel) {
-    return WheelContents.read(wheel).orElse(WheelContents.UNKNOWN).files().keySet().stream()
-        .flatMap(member -> toModule(member).stream())
-        .toList();
+  private static Optional<List<String>> listModules(Path wheel) {
+    return WheelContents.read(wheel)
+        .map(contents ->
+            contents.files().keySet().stream()
+                .flatMap(member -> toModule(member).stream())
+                .toList());
   }
 
   private Collection<Pair> findPairs(SyncTarget target, Map<Path, List<String>> modules) {
@@ -82,7 +83,7 @@ public record SharedModuleCheck(SyncPlan plan, DiskCacheStore store) {
     Map<String, List<PlannedWheel>> ownersByModule = new HashMap<>();
     Map<List<Release>, Pair> pairs = new LinkedHashMap<>();
     for (PlannedWheel wheel : wheels) {
-      for (String module : Objects.requireNonNull(modules.get(wheel.chosenWheel().file()))) {
+      for (String module : modules.getOrDefault(wheel.chosenWheel().file(), List.of())) {
         List<PlannedWheel> owners = ownersByModule.computeIfAbsent(module, _ -> new ArrayList<>());
         owners.stream()
             .map(loser -> new Pair(loser, wheel))

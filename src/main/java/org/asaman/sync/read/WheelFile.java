@@ -81,9 +81,10 @@ public record WheelFile(
   static Map<Release, List<WheelFile>> readAll(Path folder, DiskCacheStore store)
       throws InterruptedException {
     FileFactCache digests = new FileFactCache(store, "digests", folder);
-    Function<Path, String> hasher = file -> WheelWithBuildRecord.hashWheel(file).toString();
+    Function<Path, Optional<String>> hasher =
+        file -> Optional.of(WheelWithBuildRecord.hashWheel(file).toString());
     Map<Release, List<WheelFile>> wheels =
-        readAll(folder, file -> Digest.tryParse(digests.get(file, hasher)).orElseThrow());
+        readAll(folder, file -> digests.get(file, hasher).flatMap(Digest::tryParse).orElseThrow());
     digests.save();
     return wheels;
   }

@@ -146,7 +146,7 @@ public final class ProjectVerifier {
     List<PlannedWheel> finished = check.plan().wheels(PlannedWheel.Action.KEEP);
     List<PlannedWheel> newWheels = finished.stream().filter(trusted::isNew).toList();
     List<WheelVerificationResult> faults = new ArrayList<>(check.run(newWheels));
-    faults.addAll(new SharedModuleCheck(check.plan(), engine.store()).run(newWheels));
+    faults.addAll(new SharedModuleCheck(check.plan(), engine).run(newWheels));
     finished.stream()
         .filter(planned -> options.policy().stopsWithdrawnPin(trusted.mayBeNew(planned)))
         .forEach(planned -> faults.addAll(pins.findUnlistedTools(planned)));

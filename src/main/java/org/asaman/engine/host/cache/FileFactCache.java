@@ -63,13 +63,14 @@ public final class FileFactCache {
     }
   }
 
-  /// Returns the fact about a file, and calls `reader` only if the file may have changed.
-  public String get(Path file, Function<Path, String> reader) {
+  /// Returns the fact about a file, and calls `reader` only if the file may have changed. If
+  /// `reader` returns empty, the next run calls it again.
+  public Optional<String> get(Path file, Function<Path, Optional<String>> reader) {
     String name = String.valueOf(file.getFileName());
     return find(name, ExceptionTranslator.read(file, () -> UnixFileStat.of(file.toRealPath())))
-        .orElseGet(() -> {
-          String text = reader.apply(file);
-          put(name, text);
+        .or(() -> {
+          Optional<String> text = reader.apply(file);
+          text.ifPresent(fact -> put(name, fact));
           return text;
         });
   }

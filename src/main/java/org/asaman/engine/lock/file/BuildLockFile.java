@@ -193,7 +193,8 @@ public final class BuildLockFile {
   /// Returns the first comment in `file` that is neither a header nor a line of `expected`.
   public static Optional<String> findUnknownComment(Path file, Supplier<String> expected) {
     String headers =
-        BuildLockWriter.HEADER + BuildLockWriter.SYNC_HEADER + BuildLockV1Converter.HEADER;
+        String.join(
+            "\n", BuildLockWriter.HEADER, BuildLockWriter.SYNC_HEADER, BuildLockV1Converter.HEADER);
     Supplier<Set<String>> expectedLines =
         new Lazy<>(() -> expected.get().lines().collect(Collectors.toSet()));
     return ProjectDependencyFiles.readText(file)

@@ -43,8 +43,8 @@ public final class CachedGitClone implements AutoCloseable {
       new LinkedHashMap<>(64, 0.75f, true);
   private int cachedEntryCount;
 
-  /// The ids of the git objects that this instance has already fetched or found in the clone. This
-  /// avoids starting a git process to check for them again.
+  /// The ids of the git objects that this instance has already fetched or found in the clone. Git
+  /// need not be asked about them again.
   private final Set<String> fetchedIds = new HashSet<>();
 
   CachedGitClone(GitCloneCache cache, GitRemote remote, boolean isSubmodule) {

@@ -45,6 +45,8 @@ final class GitFetcher implements AutoCloseable {
   private final GitRunner git;
   private final Path folder;
   private final GitObjectReader objects;
+
+  /// True once the clone is known to have had its first fetch.
   private boolean hasRefs;
 
   GitFetcher(long maxBytes, GitRemote remote, GitRemoteClient client, GitRunner git) {

@@ -62,6 +62,10 @@ final class GitObjectReader implements AutoCloseable {
       return CopyResult.COPIED;
     } catch (IOException e) {
       throw closeAfter(e);
+    } catch (RuntimeException | Error e) {
+      // The next call must not take the rest of this object for git's answer.
+      close();
+      throw e;
     }
   }
 

@@ -10,7 +10,7 @@ public final class OpenClones implements AutoCloseable {
   private final Supplier<GitCloneCache> cache;
   private final Map<GitRemote, CachedGitClone> clones = new HashMap<>();
 
-  /// @param cache is only called when the first clone is opened
+  /// @param cache is not called until a clone is needed, as it throws if git is missing
   public OpenClones(Supplier<GitCloneCache> cache) {
     this.cache = cache;
   }

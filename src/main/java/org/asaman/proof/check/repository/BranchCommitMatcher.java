@@ -98,6 +98,7 @@ public record BranchCommitMatcher(
   }
 
   /// Returns the most similar commit that fits the release better than the one in `original`.
+  /// Returns empty if there is none, or if the repository's content is invalid.
   public static Optional<Match> search(
       CachedGitClone clone,
       Release release,

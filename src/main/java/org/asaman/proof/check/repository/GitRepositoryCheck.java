@@ -295,8 +295,8 @@ public final class GitRepositoryCheck {
     SourceRevision source = SourceRevision.of(claim.remote().toString(), claim.declaredBy());
     Optional<ComparedCommit> bestMatch = Optional.empty();
     boolean lacksProject = false;
-    CachedGitClone gitClone = request.clones().open(claim.remote());
     try {
+      CachedGitClone gitClone = request.clones().open(claim.remote());
       ReleaseCommitFinder commitFinder =
           ReleaseCommitFinder.of(
               gitClone, request.release(), request.files(), request.uploadTime());

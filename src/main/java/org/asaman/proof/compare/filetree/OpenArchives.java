@@ -25,7 +25,7 @@ public final class OpenArchives implements AutoCloseable {
     this.extractsSdists = extractsSdists;
   }
 
-  /// Opens a file from the cache, after checking its hash.
+  /// Opens a file from the cache. Checks its hash, unless it is already open.
   public SdistOrWheelWithGitBlobIds open(String fileName, Digest digest) {
     return open(new Key(fileName, store.unverifiedPath(digest)), () -> store.verifiedPath(digest));
   }

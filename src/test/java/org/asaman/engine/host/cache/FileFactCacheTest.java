@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +17,7 @@ class FileFactCacheTest {
     Thread.sleep(60);
     try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       FileFactCache facts = new FileFactCache(store, "test", folder);
-      String fact = facts.get(file, _ -> fresh);
+      String fact = facts.get(file, _ -> Optional.of(fresh)).orElseThrow();
       facts.save();
       return fact;
     }
