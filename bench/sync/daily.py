@@ -1,9 +1,10 @@
 """Times the daily commands in turn with another asaman, and prints a Markdown table of processor times.
 
-    python3 -m bench.sync.daily REPOSITORY FOLDER --asaman ASAMAN --baseline OTHER_ASAMAN --update NAME [--many BRANCH]
+    python3 -m bench.sync.daily REPOSITORY FOLDER --asaman ASAMAN --baseline OTHER_ASAMAN --update NAME NAME [--many BRANCH]
 
 REPOSITORY is a uv project that the other asaman has synced, with committed wheels. Its branch `main` and its branch `update` differ in two wheels.
-NAME is a pure package with a newer release. BRANCH has a lock with many updates. FOLDER must be new.
+Each NAME is a pure package with a newer release. The first update is not timed, as it fetches the build tools.
+BRANCH has a lock with many updates. FOLDER must be new.
 Point git's `url.<base>.insteadOf` at copies of the updates' repositories.
 """
 
@@ -31,16 +32,17 @@ class Row(NamedTuple):
     baseline: str = ""
 
 
-def list_rows(update: str, many: str | None) -> list[Row]:
+def list_rows(updates: list[str], many: str | None) -> list[Row]:
     review = f"{EMPTY_CACHE} $ASAMAN review --since main"
-    upgrade = f"git switch -q main && $ASAMAN sync && git switch -q -c one && $UV lock -q --upgrade-package {update}"
+    first, second = (f"$UV lock -q --upgrade-package {name}" for name in updates)
+    upgrade = f"git switch -q main && {first} && $ASAMAN sync && {COMMIT} && git switch -q -c one && {second}"
     rows = [
-        Row("a fresh clone", f"{EMPTY_CACHE} $ASAMAN sync", "rm -rf .venv", runs=2),
+        Row("a fresh clone", f"{EMPTY_CACHE} $ASAMAN sync", "rm -rf .venv"),
         Row("a sync after a branch switch", "$ASAMAN sync", "git switch -q -"),
         Row("`status`, against the other's sync", "$ASAMAN status; [ $? -le 1 ]", "git switch -q -", baseline="$ASAMAN sync"),
         # A second run would find the wheel and its check in the cache.
         Row("a sync of one pure update", "$ASAMAN sync", upgrade, runs=1),
-        Row("a review with one update", review, runs=2),
+        Row("a review with one update", review),
         Row("a review with no update", review, "git stash -qu; git switch -q main"),
     ]
     if many:
@@ -54,7 +56,7 @@ def main() -> None:
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, required=True)
     parser.add_argument("--baseline", type=Path, required=True)
-    parser.add_argument("--update", required=True)
+    parser.add_argument("--update", nargs=2, required=True)
     parser.add_argument("--many")
     options = parser.parse_args()
     sides = []
