@@ -20,6 +20,10 @@ INSTALL_JAVA_HINT = Hint(f"install Java {java.OLDEST}, or set `JAVA_HOME` to an 
 # These options make the JVM start and exit faster. Without the last one, idle network threads would delay the exit by 0.3 s.
 # bench/performance.md lists the measured effect of the JVM options.
 FAST_STARTUP_JVM_OPTIONS = ["-XX:+UseSerialGC", "-Xms48m", "-XX:UserThreadWaitAttemptsAtExit=0"]
+# The first option makes the JVM ignore unknown options, in case a future Java removes a diagnostic one.
+DIAGNOSTIC_JVM_OPTIONS = ["-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions"]
+# The JVM normally maps its class archive at a random address, and must then rewrite every pointer in it. Only `asaman serve` keeps that.
+FIXED_ARCHIVE_JVM_OPTIONS = [*DIAGNOSTIC_JVM_OPTIONS, "-XX:ArchiveRelocationMode=0"]
 # These options make the JIT compiler do less work, because most asaman commands finish before compilation pays off.
 SHORT_RUN_JIT_OPTIONS = ["-XX:CompileThresholdScaling=3", "-XX:FreqInlineSize=35"]
 # These options make Java's optimising JIT compiler (C2) compile only ciphers and hashes. C2 speeds those up with special CPU instructions.
@@ -34,10 +38,8 @@ QUICK_VERIFY_JIT_OPTIONS = [
 ]
 # The JIT compiler normally profiles running code, to optimise it better later. These options turn that off for `asaman sync` and the like.
 # Profiling slows down all code, and `sync` optimises too little code to make up for that.
-# The first option makes the JVM ignore unknown options, in case a future Java removes the others.
 NO_PROFILING_JIT_OPTIONS = [
-    "-XX:+IgnoreUnrecognizedVMOptions",
-    "-XX:+UnlockDiagnosticVMOptions",
+    *DIAGNOSTIC_JVM_OPTIONS,
     "-XX:-C1ProfileBranches",
     "-XX:-C1ProfileCalls",
     "-XX:-C1ProfileCheckcasts",
@@ -141,6 +143,7 @@ def jvm(java_home: str, app_directory: str | None, *options: str, arguments: tup
     command_line = [
         java.tool(java_home),
         *FAST_STARTUP_JVM_OPTIONS,
+        *(FIXED_ARCHIVE_JVM_OPTIONS if arguments and not is_server else []),
         *([] if is_server else select_jvm_jit_options_for_subcommand(arguments)),
         *COMMON_JVM_OPTIONS,
     ]
