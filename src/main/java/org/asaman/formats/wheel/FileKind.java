@@ -51,7 +51,7 @@ public enum FileKind {
   }
 
   public static boolean runsAtPythonStartup(String path) {
-    return of(path) == STARTUP;
+    return STARTUP.matches(path);
   }
 
   /// Like [#runsAtPythonStartup], but for a file such as `src/hook.pth` whose destination is

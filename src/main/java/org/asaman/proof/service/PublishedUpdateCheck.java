@@ -193,9 +193,8 @@ record PublishedUpdateCheck(
         Comparator.comparing(wheel -> wheel.name().isForAnyPlatform());
     if (otherWheels == OtherWheels.SECOND_PLATFORM) {
       // `checkRelease` has already checked a sample of the wheels, found no unverified machine
-      // code, and is
-      // now retrying with one more wheel, for another platform. Put that wheel first, because only
-      // it can still have such code.
+      // code, and is now retrying with one more wheel, for another platform. Put that wheel first,
+      // because only it can still have such code.
       order =
           order
               .thenComparing(wheel -> !finder.isForOtherPlatform(wheel))
