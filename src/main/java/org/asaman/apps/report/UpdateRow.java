@@ -146,9 +146,10 @@ public record UpdateRow(
     if (previous().isPresent() && version.isPresent()) {
       return PackageChange.Kind.between(previous().get(), version.get());
     }
-    return description().isNewPackage()
+    PackageChange.Kind locked = change.map(PackageChange::kind).orElse(PackageChange.Kind.CHANGED);
+    return description().isNewPackage() && locked != PackageChange.Kind.MOVED
         ? PackageChange.Kind.ADDED
-        : change.map(PackageChange::kind).orElse(PackageChange.Kind.CHANGED);
+        : locked;
   }
 
   boolean isForDevelopment() {
@@ -193,6 +194,7 @@ public record UpdateRow(
     Stream<String> parts =
         switch (kind()) {
           case ADDED -> Stream.of("new", version);
+          case MOVED -> Stream.of("moved", version);
           case DOWNGRADED -> Stream.of(arrow.orElse(version), "downgrade");
           case UPGRADED, REMOVED -> Stream.of(arrow.orElse(version));
           case CHANGED -> Stream.of(version, isSameRelease() ? "other files" : "");

@@ -40,6 +40,7 @@ final class LockFileUpdateFinder {
   private final List<RequirementLine> gainedLines = new ArrayList<>();
   private final List<RequirementLine> currentLines = new ArrayList<>();
   private final List<RequirementLine> removedLines = new ArrayList<>();
+  private final List<RequirementLine> linesUnderOtherRules = new ArrayList<>();
   private final ProjectComparer reader;
 
   LockFileUpdateFinder(List<InterpreterFilteredRequirements> inputs, ProjectComparer reader) {
@@ -141,7 +142,7 @@ final class LockFileUpdateFinder {
   /// Returns the difference, in which no dependency may be skipped as unchanged.
   ProjectDifference toDifference() {
     return reader.toDifference(
-        earlierLines, currentLines, removedLines, UnchangedDependencies.NONE);
+        earlierLines, currentLines, removedLines, linesUnderOtherRules, UnchangedDependencies.NONE);
   }
 
   /// Returns the requirements of `input` at the baseline, for all platforms. Returns an empty list
@@ -236,11 +237,14 @@ final class LockFileUpdateFinder {
       Optional<InterpreterFilteredRequirements> earlier =
           ExceptionTranslator.tryGet(() -> reader.parse(snapshot, reader.commandLineSelection))
               .filter(
-                  old -> snapshot.containsAll(old.file().files()) && hasUsableIndexes(old, input))
-              .filter(_ -> isInProjectOf(currentFile, file) || hasRulesOf(currentFile, snapshot));
-      if (earlier.isPresent()) {
-        ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier.get()).toList())
-            .ifPresent(lines::addAll);
+                  old -> snapshot.containsAll(old.file().files()) && hasUsableIndexes(old, input));
+      if (earlier.isEmpty()) {
+        continue;
+      }
+      boolean counts = isInProjectOf(currentFile, file) || hasRulesOf(currentFile, snapshot);
+      ExceptionTranslator.tryGet(() -> listLinesOnAllPlatforms(earlier.get()).toList())
+          .ifPresent((counts ? lines : linesUnderOtherRules)::addAll);
+      if (counts) {
         reader
             .listIndexUrls(earlier.get())
             .forEach(index -> oldIndexes.add(snapshot.toWorkingTreePaths(index.toString())));

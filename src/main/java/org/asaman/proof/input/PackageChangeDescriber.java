@@ -22,9 +22,11 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.PackageChange.Kind;
 
@@ -44,6 +46,17 @@ final class PackageChangeDescriber {
   /// For each lock file, tests whether the project needs a package without any dependency group.
   private final ComputeOnceMap<String, Predicate<ProjectName>> production = new ComputeOnceMap<>();
 
+  private final Set<Release> moved;
+
+  /// @param underOtherRules the requirements that workspace members with other rules have given up
+  PackageChangeDescriber(List<RequirementLine> underOtherRules) {
+    this.moved =
+        underOtherRules.stream()
+            .flatMap(line -> DependencyToVerify.of(line).stream())
+            .map(DependencyToVerify::release)
+            .collect(Collectors.toSet());
+  }
+
   /// @param old the requirement that `line` replaces
   /// @param siblings all current requirements for the same package
   PackageChange describe(
@@ -51,10 +64,12 @@ final class PackageChangeDescriber {
     ProjectName name = line.project().orElseThrow();
     Optional<Version> before = old.flatMap(PackageChangeDescriber::versionOf);
     Optional<Version> after = versionOf(line);
+    boolean hasMoved =
+        after.filter(version -> moved.contains(new Release(name, version))).isPresent();
     Kind kind =
         before.isPresent() && after.isPresent()
             ? Kind.between(before.get(), after.get())
-            : old.isPresent() ? Kind.CHANGED : Kind.ADDED;
+            : old.isPresent() ? Kind.CHANGED : hasMoved ? Kind.MOVED : Kind.ADDED;
     Optional<RequirementLine> comparable =
         old.filter(earlier -> isFromIndex(earlier) && isFromIndex(line));
     boolean isSameRelease = before.equals(after);

@@ -89,11 +89,13 @@ final class ProjectComparer {
       List<RequirementLine> before,
       List<RequirementLine> after,
       List<RequirementLine> removed,
+      List<RequirementLine> underOtherRules,
       UnchangedDependencies unchanged) {
     return new ProjectDifference(
         before,
         after,
         removed,
+        underOtherRules,
         loosenedSettings(),
         new ReleaseIndexFinder.IndexHistory(
             List.copyOf(baselineIndexes),

@@ -25,12 +25,14 @@ import org.asaman.proof.result.PackageChange;
 /// @param before the earlier requirements, including those that have moved in from another file
 /// @param after the current requirements
 /// @param removed the earlier requirements whose package the project no longer lists
+/// @param underOtherRules the earlier requirements of workspace members whose results do not count
 /// @param loosenedSettings the verification settings that have become less strict
 /// @param indexes the indexes that the project had, and those that it has gained
 public record ProjectDifference(
     List<RequirementLine> before,
     List<RequirementLine> after,
     List<RequirementLine> removed,
+    List<RequirementLine> underOtherRules,
     LoosenedVerificationSettingsReport loosenedSettings,
     ReleaseIndexFinder.IndexHistory indexes,
     UnchangedDependencies unchanged) {
@@ -41,6 +43,7 @@ public record ProjectDifference(
         before,
         after,
         findRemoved(before, after),
+        List.of(),
         new LoosenedVerificationSettingsReport("", List.of()),
         ReleaseIndexFinder.IndexHistory.NONE,
         UnchangedDependencies.NONE);
@@ -61,7 +64,7 @@ public record ProjectDifference(
     Set<List<?>> earlier =
         before.stream().map(PackageChangeDescriber::identify).collect(Collectors.toSet());
     Map<ProjectName, List<RequirementLine>> oldLines = groupByName(before);
-    PackageChangeDescriber describer = new PackageChangeDescriber();
+    PackageChangeDescriber describer = new PackageChangeDescriber(underOtherRules);
     List<PackageChange> changes = new ArrayList<>();
     groupByName(after)
         .forEach((name, lines) -> {

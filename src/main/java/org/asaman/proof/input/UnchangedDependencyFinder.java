@@ -90,6 +90,7 @@ final class UnchangedDependencyFinder {
         baselineLines,
         lines,
         ProjectDifference.findRemoved(baselineLines, lines),
+        /* underOtherRules= */ List.of(),
         new UnchangedDependencies(baselineDependencies, baselineDirectLines));
   }
 

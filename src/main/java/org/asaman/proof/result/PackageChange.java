@@ -29,6 +29,9 @@ public record PackageChange(
 
   public enum Kind {
     ADDED,
+    /// The pin comes from another project of the repository, which had other rules. So the release
+    /// is checked like an added one.
+    MOVED,
     UPGRADED,
     DOWNGRADED,
     REMOVED,

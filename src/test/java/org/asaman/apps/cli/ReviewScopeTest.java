@@ -302,7 +302,7 @@ class ReviewScopeTest extends ReviewTestBase {
 
     write("uv.lock", uvLock("", "", member + moved.uvEntry("")));
     write(SETTINGS, "[verify]\nrepository-hosts = ['example.org']\n");
-    assertExitCode(0, runReview(), "moved", "1 update:");
+    assertExitCode(0, runReview(), "moved, 1.0", "1 update:");
   }
 
   @Test
