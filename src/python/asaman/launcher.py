@@ -22,7 +22,8 @@ INSTALL_JAVA_HINT = Hint(f"install Java {java.OLDEST}, or set `JAVA_HOME` to an 
 FAST_STARTUP_JVM_OPTIONS = ["-XX:+UseSerialGC", "-Xms48m", "-XX:UserThreadWaitAttemptsAtExit=0"]
 # The first option makes the JVM ignore unknown options, in case a future Java removes a diagnostic one.
 DIAGNOSTIC_JVM_OPTIONS = ["-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions"]
-# The JVM normally maps its class archive at a random address, and must then rewrite every pointer in it. Only `asaman serve` keeps that.
+# The JVM normally maps its class archive at a random address, and must then rewrite every pointer in it. These options fix the address.
+# `asaman serve` does not get them, because it faces the network.
 FIXED_ARCHIVE_JVM_OPTIONS = [*DIAGNOSTIC_JVM_OPTIONS, "-XX:ArchiveRelocationMode=0"]
 # These options make the JIT compiler do less work, because most asaman commands finish before compilation pays off.
 SHORT_RUN_JIT_OPTIONS = ["-XX:CompileThresholdScaling=3", "-XX:FreqInlineSize=35"]
@@ -36,7 +37,7 @@ QUICK_VERIFY_JIT_OPTIONS = [
     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.02",
     "-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05",
 ]
-# The JIT compiler normally profiles running code, to optimise it better later. These options turn that off for `asaman sync` and the like.
+# The JIT compiler normally profiles running code, to optimise it better later. These options turn that off.
 # Profiling slows down all code, and `sync` optimises too little code to make up for that.
 NO_PROFILING_JIT_OPTIONS = [
     *DIAGNOSTIC_JVM_OPTIONS,

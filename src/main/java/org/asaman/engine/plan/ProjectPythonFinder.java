@@ -74,7 +74,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
       List<PythonInterpreter> candidates, boolean onHost, ProgressListener listener) {
     List<RequestedPythonVersion> requests = readAllRequests(listener);
     Optional<PythonInterpreter> selectedPython =
-        findRequest(onHost).map(request -> findBestMatch(request, candidates));
+        selectRequest(requests, onHost).map(request -> findBestMatch(request, candidates));
     selectedPython.ifPresent(python ->
         requests.stream()
             .filter(request -> !request.accepts(python))
@@ -86,9 +86,14 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return selectedPython;
   }
 
-  /// Returns the request that [#choose] follows.
+  /// Returns the Python version that [#choose] looks for.
   Optional<RequestedPythonVersion> findRequest(boolean onHost) {
-    return readAllRequests(_ -> {}).stream()
+    return selectRequest(readAllRequests(_ -> {}), onHost);
+  }
+
+  private Optional<RequestedPythonVersion> selectRequest(
+      List<RequestedPythonVersion> requests, boolean onHost) {
+    return requests.stream()
         .findFirst()
         .or(() ->
             findActiveVenvPython()

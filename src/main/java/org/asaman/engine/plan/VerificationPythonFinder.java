@@ -147,8 +147,9 @@ public record VerificationPythonFinder(
         .toList();
   }
 
-  /// Returns the first installed Python that is just what the project asks for. Returns none if
-  /// `defaultPython` will do, or if the choice needs a look at all installations.
+  /// Returns the first installed Python that has the requested version, including its patch number,
+  /// and satisfies `requires-python`. Returns an empty list if there is none, or if `defaultPython`
+  /// fits the project.
   private List<PythonInterpreter> findBetter(
       PythonInterpreter defaultPython, ProjectPythonFinder finder, PythonDiscovery discovery) {
     List<RequestedPythonVersion> requested = finder.findRequest(rootfs.isEmpty()).stream().toList();

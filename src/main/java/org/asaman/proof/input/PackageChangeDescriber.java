@@ -48,7 +48,7 @@ final class PackageChangeDescriber {
 
   private final Set<Release> moved;
 
-  /// @param underOtherRules the requirements that workspace members with other rules have given up
+  /// @param underOtherRules see [ProjectDifference#underOtherRules]
   PackageChangeDescriber(List<RequirementLine> underOtherRules) {
     this.moved =
         underOtherRules.stream()
@@ -66,10 +66,11 @@ final class PackageChangeDescriber {
     Optional<Version> after = versionOf(line);
     boolean hasMoved =
         after.filter(version -> moved.contains(new Release(name, version))).isPresent();
+    Kind kindWithoutOld = hasMoved ? Kind.MOVED : Kind.ADDED;
     Kind kind =
         before.isPresent() && after.isPresent()
             ? Kind.between(before.get(), after.get())
-            : old.isPresent() ? Kind.CHANGED : hasMoved ? Kind.MOVED : Kind.ADDED;
+            : old.isPresent() ? Kind.CHANGED : kindWithoutOld;
     Optional<RequirementLine> comparable =
         old.filter(earlier -> isFromIndex(earlier) && isFromIndex(line));
     boolean isSameRelease = before.equals(after);

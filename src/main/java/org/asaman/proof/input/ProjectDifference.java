@@ -25,7 +25,9 @@ import org.asaman.proof.result.PackageChange;
 /// @param before the earlier requirements, including those that have moved in from another file
 /// @param after the current requirements
 /// @param removed the earlier requirements whose package the project no longer lists
-/// @param underOtherRules the earlier requirements of workspace members whose results do not count
+/// @param underOtherRules the pins that a workspace member had in its own file before it joined the
+///   workspace's lock, if the member had other `verify` settings or accepted findings. A review
+///   checks these releases again
 /// @param loosenedSettings the verification settings that have become less strict
 /// @param indexes the indexes that the project had, and those that it has gained
 public record ProjectDifference(

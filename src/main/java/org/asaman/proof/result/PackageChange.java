@@ -29,8 +29,8 @@ public record PackageChange(
 
   public enum Kind {
     ADDED,
-    /// The pin comes from another project of the repository, which had other rules. So the release
-    /// is checked like an added one.
+    /// The pin has moved into the lock from a workspace member with other `verify` settings. A
+    /// review checks the release as if it were new.
     MOVED,
     UPGRADED,
     DOWNGRADED,

@@ -100,23 +100,20 @@ record PublishedUpdateCheck(
   /// needed. All rounds share the open files, and their comparison with the commit.
   private List<CheckedRelease> checkRelease(List<DependencyToVerify> dependencies)
       throws InterruptedException {
-    List<CheckedRelease> finished = new ArrayList<>();
-    List<DependencyToVerify> pending = dependencies;
-    try (ReleaseArchives archives = updateCheck.open(pending.getFirst().release().name())) {
-      for (OtherWheels round :
-          List.of(OtherWheels.SAMPLE, OtherWheels.SECOND_PLATFORM, OtherWheels.ALL)) {
-        List<CheckedRelease> releases = check(pending, round, archives);
-        pending = new ArrayList<>();
-        for (CheckedRelease release : releases) {
-          if (round != OtherWheels.ALL && release.needsMoreWheels()) {
-            pending.add(release.dependency());
-          } else {
-            finished.add(release);
-          }
-        }
+    try (ReleaseArchives archives = updateCheck.open(dependencies.getFirst().release().name())) {
+      List<CheckedRelease> releases =
+          new ArrayList<>(check(dependencies, OtherWheels.SAMPLE, archives));
+      for (OtherWheels more : List.of(OtherWheels.SECOND_PLATFORM, OtherWheels.ALL)) {
+        List<DependencyToVerify> incomplete =
+            releases.stream()
+                .filter(CheckedRelease::needsMoreWheels)
+                .map(CheckedRelease::dependency)
+                .toList();
+        releases.removeIf(CheckedRelease::needsMoreWheels);
+        releases.addAll(check(incomplete, more, archives));
       }
+      return releases;
     }
-    return finished;
   }
 
   private List<CheckedRelease> check(

@@ -40,7 +40,7 @@ public record UpdateCheckRunner(
     return updates.isEmpty() ? Map.of() : start().run(updates, listener, onResult);
   }
 
-  /// Announces the check, and returns it.
+  /// Shows the check as a new stage in the progress display, and creates the check.
   UpdateCheck start() {
     listener.onEvent(new ProgressEvent.Stage("comparing updates with their repositories"));
     return new UpdateCheck(

@@ -17,7 +17,7 @@ final class PerWheelCache {
 
   /// Returns the list of each wheel that exists and is readable.
   ///
-  /// @param kind names the list in the cache, which each version of asaman has to itself
+  /// @param kind a part of the cache key, such as `modules`. The key also has asaman's version
   /// @param reader returns texts without NUL, or empty for an unreadable wheel
   static Map<Path, List<String>> read(
       SyncPlan plan,

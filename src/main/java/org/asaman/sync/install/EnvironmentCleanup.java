@@ -85,7 +85,8 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
         .forEach(file -> removeEmptyPackages(environment.sitePackages().resolve(file)));
   }
 
-  /// Deletes the parent folders of a deleted file that have at most an empty `__pycache__`.
+  /// Deletes the folders above a deleted file while they are empty. An empty `__pycache__` beside
+  /// the file is deleted first.
   private void removeEmptyPackages(Path file) {
     removeEmptyParents(file.resolveSibling("__pycache__/x"));
   }

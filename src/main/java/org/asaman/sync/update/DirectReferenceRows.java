@@ -38,7 +38,7 @@ final class DirectReferenceRows {
     }
     List<RequirementLine> before =
         SyncRevision.ofHead(plan.project(), store)
-            .flatMap(head -> head.findLastSync(store))
+            .flatMap(head -> head.findLastHashChange(store))
             .map(SyncRevision::lines)
             .orElse(List.of());
     List<PackageChange> changes =

@@ -210,7 +210,7 @@ public final class SyncRevision {
   }
 
   /// Returns the latest commit that changed a hash in the verified file.
-  Optional<SyncRevision> findLastSync(DiskCacheStore store) {
+  Optional<SyncRevision> findLastHashChange(DiskCacheStore store) {
     return findChanges("--hash=", store).findFirst();
   }
 

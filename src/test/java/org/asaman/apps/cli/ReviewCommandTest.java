@@ -19,22 +19,10 @@ import java.util.stream.Stream;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.TestVenv;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ReviewCommandTest extends ReviewTestBase {
+class ReviewCommandTest extends ReviewWithoutSettingsTestBase {
   private static final String WINDOWS = "py3-none-win_amd64";
-
-  @BeforeEach
-  void setUp() throws Exception {
-    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
-
-  private Upload start(Upload first) throws Exception {
-    project.lock(first);
-    project.commit();
-    return first;
-  }
 
   @Test
   void showsOneRowForAnUpdateSinceTheBranchLeftMain() throws Exception {

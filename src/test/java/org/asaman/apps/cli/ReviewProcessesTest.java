@@ -10,22 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.proof.check.update.HostedPackageFixture.Upload;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a review starts no program whose answer it has or does not need.
-class ReviewProcessesTest extends ReviewTestBase {
-  @BeforeEach
-  void setUp() throws Exception {
-    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
-
-  private void start(Upload first) throws Exception {
-    project.lock(first);
-    project.commit();
-  }
-
+class ReviewProcessesTest extends ReviewWithoutSettingsTestBase {
   @Test
   void startsEachReaderOfACloneOnce() throws Exception {
     start(demo.release("1.0").commitTo(REAL).upload());

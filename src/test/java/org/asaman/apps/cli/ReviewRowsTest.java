@@ -4,26 +4,14 @@ import static org.asaman.apps.cli.SyncedProjectFixture.assertExitCode;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests that the row of an update names each kind of change.
-class ReviewRowsTest extends ReviewTestBase {
-  @BeforeEach
-  void setUp() throws Exception {
-    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
-
-  private void start(Upload first) throws Exception {
-    project.lock(first);
-    project.commit();
-  }
-
+class ReviewRowsTest extends ReviewWithoutSettingsTestBase {
   @Test
   void namesADowngradeAndARemovedPackage() throws Exception {
     Upload older = demo.publish("1.0");

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests which files `asaman review` covers, which index it asks, and which settings it reports.
 /// `test_scope.py` tests the start from a subfolder, which needs another working directory.
-class ReviewScopeTest extends ReviewTestBase {
+class ReviewScopeTest extends ReviewWithoutSettingsTestBase {
   private static final String CLOSED_INDEX = "http://127.0.0.1:9/simple/";
 
   private FakeIndex main;
@@ -60,9 +60,8 @@ class ReviewScopeTest extends ReviewTestBase {
   }
 
   @BeforeEach
-  void setUp() throws Exception {
+  void setUp() {
     main = project.demo.index;
-    Files.delete(project.app.resolve(SETTINGS));
   }
 
   @AfterEach

@@ -6,23 +6,16 @@ import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests that an uploader cannot make `asaman review` read another file than the installer takes,
 /// or trust an old file that no review has read.
-class ReviewedFilesTest extends ReviewTestBase {
+class ReviewedFilesTest extends ReviewWithoutSettingsTestBase {
   private static final String PURE = "py3-none-any";
   private static final String WINDOWS = "py3-none-win_amd64";
-
-  @BeforeEach
-  void setUp() throws Exception {
-    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
 
   private void lock(String version, Path... files) throws IOException {
     StringBuilder line = new StringBuilder("demo==" + version);

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Tests the reason that `asaman review` gives each file, and so the evidence behind each fact.
-final class UpdateReasonsTest extends ReviewTestBase {
+final class UpdateReasonsTest extends ReviewWithoutSettingsTestBase {
   private static final String LINUX = "py3-none-linux_x86_64";
   private static final String WINDOWS = "py3-none-win_amd64";
   private static final String BINARY = "\u007fELF\2\1\1" + "\0".repeat(99);
@@ -31,11 +30,6 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   /// The row of the last review.
   private JsonNode row;
-
-  @BeforeEach
-  void setUp() throws Exception {
-    Files.delete(project.app.resolve(HostedProjectFixture.SETTINGS));
-  }
 
   private Upload commit(String version) throws Exception {
     return demo.release(version).commitTo(REAL);
@@ -51,7 +45,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
     return upload.commitTo(REAL);
   }
 
-  private Upload start(Upload old) throws Exception {
+  private Upload uploadAndStart(Upload old) throws Exception {
     project.lock(old.upload());
     project.commit();
     return old;
@@ -86,7 +80,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void givesEveryFileOfAnHonestUpdateAReason() throws Exception {
-    start(commit("1.0"));
+    uploadAndStart(commit("1.0"));
 
     assertThat(review(commit("1.1"), "passed"))
         .containsExactlyInAnyOrder(
@@ -106,7 +100,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void leavesGeneratedFilesUncheckedUnlessStrictOrAccepted() throws Exception {
-    start(generate(commitPackage("1.0"), "A = re.compile('a')\n", "ing\n"));
+    uploadAndStart(generate(commitPackage("1.0"), "A = re.compile('a')\n", "ing\n"));
 
     Upload update =
         generate(commitPackage("1.1"), "B = re.compile('b')\n", "ing\ned\n")
@@ -134,7 +128,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void patternAlsoCoversAFileOfAReleaseWithoutATag() throws Exception {
-    start(commitPackage("1.0"));
+    uploadAndStart(commitPackage("1.0"));
     project.write(
         "asaman-accepted.toml",
         "version = 1\n[[accepted.demo]]\nreason = 'made'\ncheck = 'repository'\npaths = 'pkg/*.js'\n");
@@ -146,7 +140,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void stopsGeneratedFileThatCanDoMore() throws Exception {
-    start(
+    uploadAndStart(
         generate(commitPackage("1.0"), "", "ing\n")
             .withWheelFile("pkg/data/b.txt", "a\n")
             .withWheelFile("pkg/data/c.txt", "a\n")
@@ -176,7 +170,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void takesNothingFromAnOldFileThatMatchedItsCommit() throws Exception {
-    start(
+    uploadAndStart(
         commitPackage(
                 "1.0", "pkg/fixed.py", "A = 1\n", "pkg/gone.py", "A = 1\n", "pkg/a.txt", "1\n")
             .withWheelFile("pkg/made.py", "A = 1\n"));
@@ -198,7 +192,8 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void leavesAnEditedFileUncheckedIfItsSourceHasChanged() throws Exception {
-    start(commitPackage("1.0", "pkg/a.py", "A = 1\n").withWheelFile("pkg/a.py", "A = 0\n"));
+    uploadAndStart(
+        commitPackage("1.0", "pkg/a.py", "A = 1\n").withWheelFile("pkg/a.py", "A = 0\n"));
 
     assertThat(
             review(
@@ -215,7 +210,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
   @Test
   void takesNothingFromADeletedRelease() throws Exception {
     project.write(HostedProjectFixture.SETTINGS, "[verify.repositories]\ndemo = '" + REAL + "'\n");
-    Upload old = start(generate(commitPackage("1.0"), "", "a\n"));
+    Upload old = uploadAndStart(generate(commitPackage("1.0"), "", "a\n"));
     demo.delete(old.wheel);
 
     Upload update = generate(commitPackage("1.1", "pkg/fetch.py", "import socket\n"), "", "b\n");
@@ -226,7 +221,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void takesNoGeneratedFileFromAReleaseWhoseSdistIsGone() throws Exception {
-    Upload old = start(generate(commitPackage("1.0"), "", "a\n"));
+    Upload old = uploadAndStart(generate(commitPackage("1.0"), "", "a\n"));
     demo.delete(old.sdist);
 
     assertThat(review(generate(commitPackage("1.1"), "A = 1\n", "b\n"), "stopped"))
@@ -235,7 +230,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void buildsTheSdistIfOnlyPipTakesTheWheel() throws Exception {
-    start(commit("1.0"));
+    uploadAndStart(commit("1.0"));
 
     assertThat(review(commit("1.1").wheelFor("PY3-NONE-ANY").append("notes.txt", "a\n"), "stopped"))
         .contains("sdist:notes.txt unexplained");
@@ -270,7 +265,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void stopsAModuleThatIsLeftOutOrAddedAgainstTheBuildSettings() throws Exception {
-    start(commitWithHatch("1.0", "pkg/debug.py", "pkg/unused.py"));
+    uploadAndStart(commitWithHatch("1.0", "pkg/debug.py", "pkg/unused.py"));
 
     Upload update =
         commitWithHatch("1.1", "pkg/debug.py", "pkg/unused.py", "pkg/fix.py", "pkg/tests/test_a.py")
@@ -283,7 +278,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void givesNoExcuseToAFileThatHidesAModule() throws Exception {
-    start(commitPackage("1.0").withWheelFile("pkg/core/__init__.py", MARKER));
+    uploadAndStart(commitPackage("1.0").withWheelFile("pkg/core/__init__.py", MARKER));
 
     Upload update =
         commitPackage("1.1", "pkg/core.py", "A = 1\n")
@@ -295,7 +290,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
   void explainsOnlyAStatedVersionOrCommit() throws Exception {
     String[] files = {"pkg/a.py", "LIMIT = 1.0\n", "pkg/b.py", "revision = ''\n"};
     Upload old = commitPackage("1.0", files);
-    start(old.withWheelFile("pkg/b.py", "revision = '" + old.commit + "'\n"));
+    uploadAndStart(old.withWheelFile("pkg/b.py", "revision = '" + old.commit + "'\n"));
 
     Upload update = commitPackage("9.0", files).withWheelFile("pkg/a.py", "LIMIT = 9.0\n");
     assertThat(
@@ -322,7 +317,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void readsNoFurtherWheelOnceAnotherPlatformHasNewMachineCode() throws Exception {
-    start(compiled("1.0", ""));
+    uploadAndStart(compiled("1.0", ""));
     project.lock(compiled("1.1", "").withWheelFile("_fast.so", BINARY + "1.0").upload());
     addHash(demo.release("1.1").wheelFor("py3-none-macosx_11_0_arm64").uploadWheel().wheel);
     addHash(
@@ -337,7 +332,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void leavesMachineCodeUncheckedEvenIfStrict() throws Exception {
-    start(compiled("1.0", ""));
+    uploadAndStart(compiled("1.0", ""));
     project.lock(compiled("1.1", "").append("notes.txt", "a\n").upload());
     addHash(demo.release("1.1").wheelFor(WINDOWS).withMarker().uploadWheel().wheel);
     project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
@@ -354,7 +349,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void stopsNewCodeBesideMachineCode() throws Exception {
-    start(compiled("1.0", "").append("fast.c", "int a;\n"));
+    uploadAndStart(compiled("1.0", "").append("fast.c", "int a;\n"));
 
     Upload update =
         compiled("1.1", "")
@@ -372,7 +367,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void passesAnOldBinaryOnlyIfItsSourceIsTheSame() throws Exception {
-    start(compiled("1.0", ""));
+    uploadAndStart(compiled("1.0", ""));
 
     assertThat(review(compiled("1.1", "").withWheelFile("_fast.so", BINARY + "1.0"), "unchecked"))
         .contains("_fast.so unchanged");
@@ -385,7 +380,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void stopsTheFirstMachineCodeThatNoCommitHas() throws Exception {
-    start(commitPackage("1.0", "pkg/tool", BINARY));
+    uploadAndStart(commitPackage("1.0", "pkg/tool", BINARY));
 
     assertThat(
             review(
@@ -398,7 +393,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void stopsAHashWithoutAFileInAPureRelease() throws Exception {
-    start(commit("1.0"));
+    uploadAndStart(commit("1.0"));
     project.lock(commit("1.1").upload());
     project.replace("requirements.txt", "\n", " --hash=sha256:" + "0".repeat(64) + "\n");
 
@@ -412,7 +407,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void readsTheCodeOfAnSdistThatNoInstallerNeeds() throws Exception {
-    start(commitPackage("1.0"));
+    uploadAndStart(commitPackage("1.0"));
 
     assertThat(
             review(
@@ -439,7 +434,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
   @ParameterizedTest
   @ValueSource(strings = {"cp3-none-any", LINUX, "py311.py312.py313.py314.py315-none-any"})
   void readsAllOfAnSdistThatSomeInstallerNowBuilds(String tag) throws Exception {
-    start(commit("1.0").append("hook.txt", PRINT));
+    uploadAndStart(commit("1.0").append("hook.txt", PRINT));
 
     assertThat(review(commit("1.1").append("hook.txt", PRINT).wheelFor(tag), "stopped"))
         .contains("sdist:hook.txt unexplained");
@@ -447,7 +442,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void readsAllOfAnSdistThatOtherPlatformsHaveAlwaysBuilt() throws Exception {
-    start(commit("1.0").append("old.txt", "1").wheelFor(LINUX));
+    uploadAndStart(commit("1.0").append("old.txt", "1").wheelFor(LINUX));
 
     assertThat(
             review(
@@ -458,7 +453,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
 
   @Test
   void stopsALostAttestationOnlyIfSomeFileIsUnchecked() throws Exception {
-    start(generate(commitPackage("1.0"), "", "a\n").attestedBy(REAL));
+    uploadAndStart(generate(commitPackage("1.0"), "", "a\n").attestedBy(REAL));
 
     review(generate(commitPackage("1.1"), "", "a\n"), "passed");
     review(generate(commitPackage("1.2"), "", "b\n").attestedBy(REAL), "unchecked");
@@ -480,7 +475,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
   void stopsACommitFromBeforeTheOldRelease() throws Exception {
     Upload flawed = demo.release("0.9").withMarker().commitTo(REAL).upload();
     demo.host.git("team/demo", "tag", "python-2.7");
-    Upload old = start(commit("1.0"));
+    Upload old = uploadAndStart(commit("1.0"));
 
     project.lock(demo.release("2.7").withMarker().upload());
     assertExitCode(1, runReview(), "the commit is older than that of the old release");
@@ -497,7 +492,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
   void reportsACommittedTestAndStopsAnUncommittedOne() throws Exception {
     String path = "pkg/tests/test_a.py";
     String call = "import os\nos.system('true')\n";
-    start(commitPackage("1.0"));
+    uploadAndStart(commitPackage("1.0"));
     assertThat(review(commitPackage("1.1", path, call), "passed")).contains(path + " commit");
     assertExitCode(0, runReview(), "new: a test starts a process in " + path);
 
@@ -512,7 +507,7 @@ final class UpdateReasonsTest extends ReviewTestBase {
             + "0,".repeat(10)
             + "x+x,".repeat(700_000)
             + "b()]\na()\n";
-    start(commitPackage("1.0", "pkg/old.py", "print 1\n"));
+    uploadAndStart(commitPackage("1.0", "pkg/old.py", "print 1\n"));
 
     assertThat(
             review(

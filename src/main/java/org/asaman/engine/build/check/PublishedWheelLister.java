@@ -210,7 +210,8 @@ public final class PublishedWheelLister {
     return Message.of("cannot compare " + source.subject() + " with its published wheel");
   }
 
-  /// `torch==2` allows `2+cpu` too, so this prefers the requirement that has the sdist's hash.
+  /// Returns the lock's requirement for `source`. Several may match, because `torch==2` also allows
+  /// version `2+cpu`, so this prefers the requirement that lists the hash of the sdist.
   private Optional<RequirementLine> findRequirement(SourcePackage source) {
     Hash sdist = Hash.sha256(source.sdist().digest().hash());
     return requirements.stream()

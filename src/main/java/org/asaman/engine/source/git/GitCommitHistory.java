@@ -24,7 +24,8 @@ import org.asaman.engine.source.git.GitRefs.Ref;
 /// If an ancestor is not found locally, the connecting commits may just be missing. The full
 /// history is therefore fetched before answering "not an ancestor".
 ///
-/// @param ancestors the pairs of a commit and its descendant that git has confirmed
+/// @param ancestors caches each `[commit, descendant]` pair for which `git merge-base
+///   --is-ancestor` has succeeded
 record GitCommitHistory(
     GitRunner git, GitFetcher fetcher, GitObjectReader objectReader, Set<List<String>> ancestors) {
   private static final Pattern TREE_PATTERN =
@@ -103,10 +104,14 @@ record GitCommitHistory(
 
   private boolean isAncestorLocally(String commit, String tip) {
     List<String> pair = List.of(commit, tip);
-    return commit.equals(tip)
-        || ancestors.contains(pair)
-        || (git.runOptional("merge-base", "--is-ancestor", commit, tip).isPresent()
-            && ancestors.add(pair));
+    if (commit.equals(tip) || ancestors.contains(pair)) {
+      return true;
+    }
+    boolean isAncestor = git.runOptional("merge-base", "--is-ancestor", commit, tip).isPresent();
+    if (isAncestor) {
+      ancestors.add(pair);
+    }
+    return isAncestor;
   }
 
   void walk(

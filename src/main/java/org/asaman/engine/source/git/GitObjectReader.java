@@ -63,13 +63,14 @@ final class GitObjectReader implements AutoCloseable {
     } catch (IOException e) {
       throw closeAfter(e);
     } catch (RuntimeException | Error e) {
-      // The next call must not take the rest of this object for git's answer.
+      // Unread bytes of this object may still be in the pipe. Stop git, so that the next call does
+      // not parse them as a header.
       close();
       throw e;
     }
   }
 
-  /// Returns an object's id, type and size, or two words if it is missing.
+  /// Returns git's header line, split into `ID TYPE SIZE` or `ID missing`.
   private String[] readHeader(String id) throws IOException {
     if (Thread.currentThread().isInterrupted()) {
       throw new CancellationException("interrupted while reading a repository");

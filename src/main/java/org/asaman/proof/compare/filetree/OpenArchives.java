@@ -19,7 +19,8 @@ public final class OpenArchives implements AutoCloseable {
   private final boolean extractsSdists;
   private final Map<Key, SdistOrWheelWithGitBlobIds> archives = new LinkedHashMap<>();
 
-  /// @param extractsSdists true if a check will read all files of an sdist, as git's hashes need
+  /// @param extractsSdists true to extract each sdist while opening it. That saves a second pass if
+  ///   a check computes the git blob ID of every file
   public OpenArchives(DiskCacheStore store, boolean extractsSdists) {
     this.store = store;
     this.extractsSdists = extractsSdists;
