@@ -12,7 +12,6 @@ A command must exit with 0, unless a following `$ echo $?` shows another exit co
 import os
 import re
 import subprocess
-import sys
 from dataclasses import dataclass
 
 import pytest
@@ -171,11 +170,12 @@ def test_documented_commands_print_documented_output_with_pip_installed_asaman(s
     )
 
 
-@pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the page shows what Python 3.11 locks")
 @pytest.mark.heavy
-def test_offline_guide_commands_print_documented_output(project, subtests):
-    """Runs only on Python 3.11, because the offline guide shows the versions of build dependencies that asaman picks for that Python.
+def test_offline_guide_commands_print_documented_output(shared, project, subtests):
+    """Makes Python 3.11 the default, because the offline guide shows the versions of build dependencies that asaman picks for that Python.
 
     The guide's packages are older than Python 3.11, so asaman picks the versions by that Python's release date.
     """
-    run_and_check_documented_commands(["docs/guides/offline.md"], project, project.at("home"), subtests)
+    python = project.at("../python")
+    python.run(["ln", "-s", shared.install_python("3.11") / "python3.11", "python3"])
+    run_and_check_documented_commands(["docs/guides/offline.md"], project.at(PATH=f"{python}:{project.env['PATH']}"), project.at("home"), subtests)
