@@ -45,8 +45,9 @@ def test_uv_installs_from_generated_pylock_file_only_if_hashes_match(project, pr
     project.run(f"{install_command} pylock.wrong.toml", "Hash mismatch", code=1)
 
 
+@pytest.mark.usefixtures("python311")
 def test_seed_option_breaks_build_dependency_cycle_with_prebuilt_wheel(project, asaman):
-    """The package `six` needs two old build tools, and each tool needs the other to build.
+    """On Python 3.11, the package `six` needs two old build tools, and each tool needs the other to build.
 
     One of the tools is named `wheel`. The option `--seed wheel` downloads it prebuilt, which breaks the cycle.
     """
@@ -54,8 +55,10 @@ def test_seed_option_breaks_build_dependency_cycle_with_prebuilt_wheel(project, 
     asaman("lock --build-deps=source cycle.txt", "to be built\nhint: to break the cycle with a published wheel", 'seed = ["wheel"]', code=1)
     asaman("lock --build-deps=source --seed wheel cycle.txt")
     asaman("-r cycle.txt --build-deps=source --cache-dir chain", re.compile(r"(?m)used as prebuilt wheels: wheel [\d.]+ \(seed\)$"))
-    six_wheel = "six-1.16.0-py2.py3-none-any.whl"
-    assert file_hashes(project / "wheels") == {six_wheel: EXPECTED_WHEEL_HASHES[six_wheel]}
+    project.write({"unlocked.txt": example_pins("six")})
+    asaman("-r unlocked.txt -o prebuilt")
+    assert list(file_hashes(project / "wheels")) == ["six-1.16.0-py2.py3-none-any.whl"]
+    assert file_hashes(project / "wheels") == file_hashes(project / "prebuilt")
 
 
 @pytest.mark.cold_jvm
@@ -76,6 +79,7 @@ def test_wheels_are_identical_whether_build_dependencies_are_prebuilt_or_built_f
     assert source_built_tools >= {"flit-core", "setuptools", "hatchling", "pdm-backend", "setuptools-scm"}
 
 
+@pytest.mark.usefixtures("python311")
 def test_two_packages_can_build_with_conflicting_setuptools_versions(project, asaman):
     for name, requires in {"old": ["setuptools==59.8.0", "wheel==0.37.1"], "new": ["setuptools>=75"]}.items():
         pyproject = f'[build-system]\nrequires = {requires}\nbuild-backend = "setuptools.build_meta"\n'

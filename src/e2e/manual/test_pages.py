@@ -171,11 +171,10 @@ def test_documented_commands_print_documented_output_with_pip_installed_asaman(s
 
 
 @pytest.mark.heavy
-def test_offline_guide_commands_print_documented_output(shared, project, subtests):
-    """Makes Python 3.11 the default, because the offline guide shows the versions of build dependencies that asaman picks for that Python.
+@pytest.mark.usefixtures("python311")
+def test_offline_guide_commands_print_documented_output(project, subtests):
+    """The offline guide shows the versions of build dependencies that asaman picks for Python 3.11.
 
     The guide's packages are older than Python 3.11, so asaman picks the versions by that Python's release date.
     """
-    python = project.at("../python")
-    python.run(["ln", "-s", shared.install_python("3.11") / "python3.11", "python3"])
-    run_and_check_documented_commands(["docs/guides/offline.md"], project.at(PATH=f"{python}:{project.env['PATH']}"), project.at("home"), subtests)
+    run_and_check_documented_commands(["docs/guides/offline.md"], project, project.at("home"), subtests)
