@@ -20,7 +20,6 @@ import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.QuickVerificationResult;
-import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
@@ -168,11 +167,12 @@ public final class VerificationJsonFormatter {
           unacceptedResult instanceof QuickVerificationResult
               ? listFindingPaths(unacceptedResult)
               : List.of(),
-          listFindingPaths(
-              wheel
-                  .repositoryDecision()
-                  .<SdistToCommitComparisonResult>map(VerificationPolicyDecision::remainingResult)
-                  .orElse(wheel.result().commitComparison())),
+          wheel
+              .repositoryDecision()
+              .map(VerificationPolicyDecision::remainingResult)
+              .or(wheel.result()::repositoryCheck)
+              .map(UnacceptedFindingsJson::listFindingPaths)
+              .orElse(List.of()),
           wheel.decisions().anyMatch(decision -> !decision.acceptable().isEmpty()));
     }
 

@@ -26,7 +26,7 @@ public record GitRepositoryCheckResult(
     List<VerificationFinding> findings,
     List<String> remarks,
     Optional<ComparedFile> comparedFile)
-    implements SdistToCommitComparisonResult {
+    implements VerificationCheckResult {
   /// The sdist or wheel that was compared with the commit.
   public record ComparedFile(String filename, String sha256) {}
 

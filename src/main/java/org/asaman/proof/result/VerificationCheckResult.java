@@ -6,7 +6,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 /// The result of one comparison: a wheel with its sdist, or an sdist with its commit. The
 /// verification policy decides separately whether the result passes.
 public sealed interface VerificationCheckResult
-    permits WheelToSdistComparisonResult, SdistToCommitComparisonResult {
+    permits WheelToSdistComparisonResult, GitRepositoryCheckResult {
   VerificationResultLabel label();
 
   /// Returns a one-line summary of the result.

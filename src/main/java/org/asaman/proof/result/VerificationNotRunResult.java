@@ -14,16 +14,8 @@ public record VerificationNotRunResult(
     List<String> remarks,
     List<VerificationFinding> findings,
     Optional<Message> explanation)
-    implements WheelToSdistComparisonResult, SdistToCommitComparisonResult {
-  public VerificationNotRunResult(
-      String summary,
-      List<VerificationResultCause> causes,
-      List<String> remarks,
-      List<VerificationFinding> findings) {
-    this(summary, causes, remarks, findings, Optional.empty());
-  }
-
+    implements WheelToSdistComparisonResult {
   public VerificationNotRunResult(String reason) {
-    this(reason, List.of(), List.of(), List.of());
+    this(reason, List.of(), List.of(), List.of(), Optional.empty());
   }
 }

@@ -21,7 +21,7 @@ public sealed interface WheelToSdistComparisonResult extends VerificationCheckRe
       List<String> remarks,
       List<VerificationFinding> findings) {
     return matchLevel == WheelMatchLevel.UNKNOWN
-        ? new VerificationNotRunResult(summary, causes, remarks, findings)
+        ? new VerificationNotRunResult(summary, causes, remarks, findings, Optional.empty())
         : new RebuildCheckResult(
             matchLevel,
             summary,

@@ -23,7 +23,7 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 ///
 /// @param wheelComparison the result of comparing the wheel with the sdist, usually by rebuilding
 ///   the wheel
-/// @param commitComparison the result of comparing the sdist with the commit
+/// @param repositoryCheck the result of comparing the sdist with the commit, if that check ran
 /// @param quickCheck the result of the preliminary comparison with the sdist, which needs no build
 /// @param requirementLocation the line of the lock or requirements file that lists the wheel
 /// @param update the comparison with the release that this one replaces, if `check-updates` is on
@@ -32,7 +32,7 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 public record WheelVerificationResult(
     DistributionFileId artifact,
     WheelToSdistComparisonResult wheelComparison,
-    SdistToCommitComparisonResult commitComparison,
+    Optional<GitRepositoryCheckResult> repositoryCheck,
     Optional<QuickVerificationResult> quickCheck,
     LocalRebuildSummary localRebuild,
     WheelPublicationInfo publication,
@@ -45,7 +45,7 @@ public record WheelVerificationResult(
     return new WheelVerificationResult(
         artifact,
         wheelComparison,
-        new VerificationNotRunResult(""),
+        /* repositoryCheck= */ Optional.empty(),
         wheelComparison instanceof QuickVerificationResult quickResult
             ? Optional.of(quickResult)
             : Optional.empty(),
@@ -110,7 +110,8 @@ public record WheelVerificationResult(
             "does not come from an index, so it cannot be verified",
             List.of(VerificationResultCause.DIRECT_REFERENCE),
             urls,
-            List.of()));
+            List.of(),
+            Optional.empty()));
   }
 
   public WheelMatchLevel matchLevel() {
@@ -130,12 +131,6 @@ public record WheelVerificationResult(
     return wheelComparison.causes().contains(cause);
   }
 
-  public Optional<GitRepositoryCheckResult> repositoryCheck() {
-    return commitComparison instanceof GitRepositoryCheckResult repositoryResult
-        ? Optional.of(repositoryResult)
-        : Optional.empty();
-  }
-
   /// Returns the result of the rebuild. If the wheel was not rebuilt, returns the result of
   /// comparing its files directly with the sdist.
   public WheelToSdistComparisonResult effectiveWheelComparison() {
@@ -149,7 +144,7 @@ public record WheelVerificationResult(
   public List<VerificationFinding> minorFindings() {
     return Stream.concat(
             effectiveWheelComparison().minorFindings().stream(),
-            commitComparison.minorFindings().stream())
+            repositoryCheck.stream().flatMap(check -> check.minorFindings().stream()))
         .toList();
   }
 
@@ -164,7 +159,7 @@ public record WheelVerificationResult(
   public boolean isComparedWithCommit() {
     return wheelComparison instanceof VerificationNotRunResult
         && !isAltered()
-        && repositoryCheck()
+        && repositoryCheck
             .flatMap(GitRepositoryCheckResult::comparedFile)
             .filter(file -> file.sha256().equals(artifact.sha256()))
             .isPresent();
@@ -200,15 +195,12 @@ public record WheelVerificationResult(
 
   /// Returns a copy with `mapper` applied to the findings of every check.
   public WheelVerificationResult mapFindings(UnaryOperator<List<VerificationFinding>> mapper) {
-    return withWheelComparison(
-            wheelComparison.withFindings(mapper.apply(wheelComparison.findings())))
-        .withQuickCheck(
-            quickCheck.map(
-                quickResult -> quickResult.withFindings(mapper.apply(quickResult.findings()))))
-        .withCommitComparison(
-            commitComparison instanceof GitRepositoryCheckResult repositoryResult
-                ? repositoryResult.withFindings(mapper.apply(repositoryResult.findings()))
-                : commitComparison);
+    return copyWith(copy -> {
+      copy.wheelComparison = wheelComparison.withFindings(mapper.apply(wheelComparison.findings()));
+      copy.quickCheck = quickCheck.map(check -> check.withFindings(mapper.apply(check.findings())));
+      copy.repositoryCheck =
+          repositoryCheck.map(check -> check.withFindings(mapper.apply(check.findings())));
+    });
   }
 
   /// Returns a copy that lists the rebuild results of the trusted builders together with this
@@ -246,8 +238,8 @@ public record WheelVerificationResult(
     return copyWith(copy -> copy.builderResults = Optional.of(newBuilderResults));
   }
 
-  public WheelVerificationResult withCommitComparison(SdistToCommitComparisonResult newComparison) {
-    return copyWith(copy -> copy.commitComparison = newComparison);
+  public WheelVerificationResult withCommitComparison(GitRepositoryCheckResult newComparison) {
+    return copyWith(copy -> copy.repositoryCheck = Optional.of(newComparison));
   }
 
   public WheelVerificationResult withQuickCheck(Optional<QuickVerificationResult> newQuickCheck) {
@@ -334,7 +326,7 @@ public record WheelVerificationResult(
     return new WheelVerificationResult(
         artifact,
         copy.wheelComparison,
-        copy.commitComparison,
+        copy.repositoryCheck,
         copy.quickCheck,
         copy.localRebuild,
         copy.publication,
@@ -347,7 +339,7 @@ public record WheelVerificationResult(
   /// The components that a `with` method may replace, initialized from this record.
   private final class MutableCopy {
     WheelToSdistComparisonResult wheelComparison = wheelComparison();
-    SdistToCommitComparisonResult commitComparison = commitComparison();
+    Optional<GitRepositoryCheckResult> repositoryCheck = repositoryCheck();
     Optional<QuickVerificationResult> quickCheck = quickCheck();
     LocalRebuildSummary localRebuild = localRebuild();
     WheelPublicationInfo publication = publication();

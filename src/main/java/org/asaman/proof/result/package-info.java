@@ -2,12 +2,11 @@
 ///
 /// Start at [WheelVerificationResult].
 ///
-/// Each wheel has the results of two comparisons:
+/// Each wheel has the results of up to two comparisons:
 ///
 /// - Its [WheelToSdistComparisonResult] is a [QuickVerificationResult], a [RebuildCheckResult] or a
 ///   [VerificationNotRunResult].
-/// - Its [SdistToCommitComparisonResult] is a [GitRepositoryCheckResult] or a
-///   [VerificationNotRunResult].
+/// - Its [GitRepositoryCheckResult] is present if its release was compared with a commit.
 ///
 /// A result uses these terms:
 ///

@@ -14,7 +14,6 @@ import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelMatchLevel;
@@ -93,7 +92,9 @@ final class VerificationFixSuggesterTest {
     assertThat(
             getHintsAfterAcceptingAll(
                 WheelVerificationResult.of(
-                    WHEEL, new VerificationNotRunResult("", List.of(cause), List.of(), List.of()))))
+                    WHEEL,
+                    WheelToSdistComparisonResult.of(
+                        WheelMatchLevel.UNKNOWN, "", List.of(cause), List.of(), List.of()))))
         .matches(
             switch (cause) {
               case NO_ANSWER -> ".*run again";

@@ -15,7 +15,6 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.LocalSdist;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
-import org.asaman.proof.result.SdistToCommitComparisonResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationNotRunResult;
@@ -198,9 +197,7 @@ public record WheelVerificationResultJson(
     return new WheelVerificationResult(
         new DistributionFileId(name, version, filename, sha256),
         isQuickCheckOnly && quickCheck.isPresent() ? quickCheck.get() : outcome,
-        repository
-            .<SdistToCommitComparisonResult>map(GitRepositoryCheckResultJson::toResult)
-            .orElse(new VerificationNotRunResult("")),
+        repository.map(GitRepositoryCheckResultJson::toResult),
         quickCheck,
         new LocalRebuildSummary(
             backend,

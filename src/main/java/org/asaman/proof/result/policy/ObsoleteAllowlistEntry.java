@@ -9,6 +9,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.VerificationScope;
@@ -113,7 +114,7 @@ public record ObsoleteAllowlistEntry(
     return switch (allowEntry.result()) {
       case REPOSITORY_DIFFERS, REPOSITORY_UNKNOWN, GENERATED ->
           wheel.wheelComparison() instanceof QuickVerificationResult
-              && wheel.commitComparison().label() == VerificationResultLabel.REPOSITORY_VERIFIED;
+              && wheel.repositoryCheck().filter(GitRepositoryCheckResult::isVerified).isPresent();
       case UNEXPLAINED -> wheel.quickCheck().isPresent() && !quickCheckFailed;
       case TRACED -> false;
       default ->

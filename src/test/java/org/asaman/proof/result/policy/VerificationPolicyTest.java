@@ -16,7 +16,6 @@ import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelPublicationInfo;
@@ -188,7 +187,8 @@ class VerificationPolicyTest {
                 .evaluate(
                     WheelVerificationResult.of(
                         WHEEL,
-                        new VerificationNotRunResult("", List.of(cause), List.of(), List.of())))
+                        WheelToSdistComparisonResult.of(
+                            WheelMatchLevel.UNKNOWN, "", List.of(cause), List.of(), List.of())))
                 .fails())
         .containsExactly(VerificationResultCause.NO_WHEEL);
   }
