@@ -59,7 +59,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Parses the command line and runs the selected command. Exceptions from the command are turned
 /// into an error message and an exit code.
-public final class CommandLineRunner {
+public record CommandLineRunner(String programName, Console console) {
   private static final String HELP_ALL_OPTION = "--help-all";
 
   /// The options that `asaman` accepts without a subcommand. Any other leading option implies
@@ -111,14 +111,6 @@ public final class CommandLineRunner {
           "--no-isolation",
           "--no-hashes",
           "--no-hash");
-
-  private final String programName;
-  private final Console console;
-
-  CommandLineRunner(String programName, Console console) {
-    this.programName = programName;
-    this.console = console;
-  }
 
   /// Runs asaman with the given arguments, and returns the exit code.
   public int run(String... args) {

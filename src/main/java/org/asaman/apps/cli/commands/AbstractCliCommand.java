@@ -110,18 +110,15 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns the command's input file, such as `uv.lock`, so that the project's settings can be
-  /// found next to it. Returns empty if this command reads no settings.
-  public Optional<Path> settingsLookupPath() {
-    return Optional.empty();
-  }
-
   /// Returns the project's settings as command-line arguments, such as `--python=3.12`. The user's
   /// own arguments take precedence.
   public List<String> readDefaultArguments() {
-    return settingsLookupPath()
-        .map(file -> UnixFileOwnership.readConfigBeside(file).forInput(file).options())
-        .orElse(List.of());
+    return List.of();
+  }
+
+  /// Returns the settings that apply to an input file such as `uv.lock`, as command-line arguments.
+  static List<String> readOptionsFor(Path input) {
+    return UnixFileOwnership.readConfigBeside(input).forInput(input).options();
   }
 
   /// Stops error hints from suggesting `asaman build` or `asaman lock` if the project uses `asaman

@@ -75,11 +75,7 @@ public final class BuildCommand extends AbstractCliCommand {
       description = "Also rebuild each wheel under different conditions, as `asaman stress` does.")
   boolean checkReproducibility;
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "Write the result as JSON (- for standard output).")
-  Optional<Path> jsonFile = Optional.empty();
+  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
 
   @Option(
       names = "--keep-sources",
@@ -104,14 +100,17 @@ public final class BuildCommand extends AbstractCliCommand {
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
   @Override
+  protected void adaptSharedOptions() {
+    removeOptions("--html");
+  }
+
+  @Override
   public List<String> readDefaultArguments() {
     return inputOptions.readDefaultArguments(release);
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    ReportFileWriter reportWriter = new ReportFileWriter();
-    reportWriter.jsonFile = jsonFile;
     reportWriter.prepare(console);
     inputOptions.resolveTargets(release);
     noteUnlessQuiet(commonOptions, inputOptions.describeDefaultFile());
@@ -160,7 +159,7 @@ public final class BuildCommand extends AbstractCliCommand {
                 BuildResultPrinter::listProblems));
     key.ifPresent(_ -> signBuiltWheels(result, AttestationSigningOptions.createAuthor(key)));
     int exitCode =
-        new BuildResultPrinter(console, commonOptions.quiet, jsonFile).printResult(result);
+        new BuildResultPrinter(console, commonOptions.quiet, reportWriter).printResult(result);
     if (exitCode == ExitCode.OK && !commonOptions.quiet && !result.outcomes().isEmpty()) {
       console.printLine("");
       (release

@@ -71,8 +71,8 @@ public final class BundleCommand extends AbstractCliCommand {
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Override
-  public Optional<Path> settingsLookupPath() {
-    return Optional.of(
+  public List<String> readDefaultArguments() {
+    return readOptionsFor(
         findSyncedProject()
             .map(ProjectLayout::input)
             .orElseGet(inputFileOption::settingsLookupPath));

@@ -105,8 +105,8 @@ public final class LockCommand extends AbstractCliCommand {
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
   @Override
-  public Optional<Path> settingsLookupPath() {
-    return Optional.of(inputFileOption.settingsLookupPath());
+  public List<String> readDefaultArguments() {
+    return readOptionsFor(inputFileOption.settingsLookupPath());
   }
 
   @Override

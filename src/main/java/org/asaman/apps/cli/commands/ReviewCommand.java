@@ -121,19 +121,17 @@ public final class ReviewCommand extends AbstractCliCommand {
     spec.addOption(python.toBuilder().order(0).build());
   }
 
-  @Override
-  public Optional<Path> settingsLookupPath() {
-    return Optional.of(
-        ExceptionTranslator.tryGet(() -> lockFiles.get().dependencyFiles().getFirst())
-            .map(ProjectDependencyFiles::settingsLookupPath)
-            .orElseGet(() -> ChangedDependencyFiles.findRoot().resolve("pyproject.toml")));
+  private Path settingsLookupPath() {
+    return ExceptionTranslator.tryGet(() -> lockFiles.get().dependencyFiles().getFirst())
+        .map(ProjectDependencyFiles::settingsLookupPath)
+        .orElseGet(() -> ChangedDependencyFiles.findRoot().resolve("pyproject.toml"));
   }
 
   /// Returns the project's settings as command-line arguments. Ignores the settings that apply only
   /// to builds, such as `[tool.asaman.sync]`.
   @Override
   public List<String> readDefaultArguments() {
-    return readOptionsBeside(settingsLookupPath().orElseThrow());
+    return readOptionsBeside(settingsLookupPath());
   }
 
   private List<String> readOptionsBeside(Path file) {
@@ -230,7 +228,7 @@ public final class ReviewCommand extends AbstractCliCommand {
             .filter(file -> !realMainFiles.contains(PathCanonicalizer.resolveParent(file)))
             .toList();
     List<Path> allFiles = Stream.concat(mainFiles.stream(), otherFiles.stream()).toList();
-    ProjectConfig config = UnixFileOwnership.readVerifyConfig(settingsLookupPath().orElseThrow());
+    ProjectConfig config = UnixFileOwnership.readVerifyConfig(settingsLookupPath());
     VerifyCommand.checkSamePolicy(mainFiles.stream(), config);
     if (!commonOptions.quiet && !allFiles.isEmpty()) {
       console.status(

@@ -139,8 +139,8 @@ public final class ServeCommand extends AbstractCliCommand {
   }
 
   @Override
-  public Optional<Path> settingsLookupPath() {
-    return Optional.of(projectFile());
+  public List<String> readDefaultArguments() {
+    return readOptionsFor(projectFile());
   }
 
   /// Returns the first `-r` file, or `pyproject.toml` by default. The server uses the settings of

@@ -32,11 +32,7 @@ import picocli.CommandLine.Option;
 public final class StatusCommand extends AbstractCliCommand {
   @Mixin SingleRequirementsFileOption inputFileOption = new SingleRequirementsFileOption();
 
-  @Option(
-      names = "--json",
-      paramLabel = "FILE",
-      description = "Write the result as JSON (- for standard output).")
-  Optional<Path> jsonFile = Optional.empty();
+  @Mixin ReportFileWriter reportWriter = new ReportFileWriter();
 
   @Option(
       names = "--cache-dir",
@@ -52,10 +48,13 @@ public final class StatusCommand extends AbstractCliCommand {
   boolean verbose;
 
   @Override
+  protected void adaptSharedOptions() {
+    removeOptions("--html");
+  }
+
+  @Override
   public Integer call() throws InterruptedException {
-    if (jsonFile.equals(Optional.of(Path.of("-")))) {
-      console.reserveStdout();
-    }
+    reportWriter.prepare(console);
     SyncCommand sync = parsePlainSync();
     ProjectLayout layout = sync.projectLayout.get();
     inputFileOption.describeChoice(layout.input()).ifPresent(console::note);
@@ -71,7 +70,7 @@ public final class StatusCommand extends AbstractCliCommand {
       printer.printTable();
     }
     printer.printSummary();
-    jsonFile.ifPresent(file -> ReportFileWriter.writeJson(console, file, printer.formatJson()));
+    reportWriter.writeReports(console, printer::formatJson);
     return status.isUpToDate() ? ExitCode.OK : ExitCode.FAILED;
   }
 

@@ -279,11 +279,10 @@ public class VerifyCommand extends AbstractCliCommand {
   public List<String> readDefaultArguments() {
     // Ignore `[tool.asaman.sync]`, which configures local builds and does not apply to published
     // wheels.
-    return UnixFileOwnership.readConfigBeside(settingsLookupPath().orElseThrow()).options();
+    return UnixFileOwnership.readConfigBeside(settingsLookupPath()).options();
   }
 
-  @Override
-  public Optional<Path> settingsLookupPath() {
+  private Path settingsLookupPath() {
     return listTargetsExceptSyncOutputs().stream()
         .filter(name -> !name.endsWith(".whl") && !name.endsWith(RebuildRecipe.FILE_SUFFIX))
         .filter(name -> !VerifyCommandArgumentParser.isSdist(name))
@@ -296,7 +295,7 @@ public class VerifyCommand extends AbstractCliCommand {
         .findFirst()
         .map(ProjectDependencyFiles::resolveDependencyFile)
         .map(ProjectDependencyFiles::settingsLookupPath)
-        .or(() -> Optional.of(defaultSettingsLookupPath()));
+        .orElseGet(this::defaultSettingsLookupPath);
   }
 
   @Override

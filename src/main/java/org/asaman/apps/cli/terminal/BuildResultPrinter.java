@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -20,7 +19,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
 /// Prints the errors and the result table of `asaman build`, and writes the optional JSON report.
-public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> jsonFile) {
+public record BuildResultPrinter(Console console, boolean quiet, ReportFileWriter reportWriter) {
 
   /// Prints the build result, writes the JSON report if requested, and returns the exit code.
   public int printResult(BuildResult result) {
@@ -30,7 +29,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
       printTable(result.interpreterResults());
       printWheelRemarks(result.outcomes());
     }
-    jsonFile.ifPresent(file -> writeJsonReport(result, file));
+    reportWriter.writeReports(console, () -> formatJson(result));
     for (Problem problem : problems) {
       if (problem.rootCause() instanceof Problem.Bug bug) {
         throw bug.cause(); // Rethrow internal errors only after all results are printed.
@@ -119,7 +118,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
     };
   }
 
-  private void writeJsonReport(BuildResult result, Path file) {
+  private static String formatJson(BuildResult result) {
     List<Map<String, Object>> wheels =
         result.interpreterResults().stream()
             .flatMap(run -> run.outcomes().stream().map(outcome -> toJsonEntry(run, outcome)))
@@ -127,7 +126,7 @@ public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> 
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("schema", "asaman/build/1");
     document.put("wheels", wheels);
-    ReportFileWriter.writeJson(console, file, JsonReportFormatter.serialize(document));
+    return JsonReportFormatter.serialize(document);
   }
 
   private static Map<String, Object> toJsonEntry(

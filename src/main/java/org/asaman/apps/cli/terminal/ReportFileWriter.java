@@ -22,7 +22,7 @@ public final class ReportFileWriter {
       names = "--json",
       paramLabel = "FILE",
       description = "Write the result as JSON (- for standard output).")
-  public Optional<Path> jsonFile = Optional.empty();
+  Optional<Path> jsonFile = Optional.empty();
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write the result as a web page.")
   public Optional<Path> htmlFile = Optional.empty();
@@ -71,7 +71,7 @@ public final class ReportFileWriter {
     }
   }
 
-  public static void writeJson(Console console, Path file, String text) {
+  private static void writeJson(Console console, Path file, String text) {
     if (file.equals(STANDARD_OUTPUT)) {
       console.printJson(text);
     } else {
