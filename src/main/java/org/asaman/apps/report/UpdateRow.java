@@ -124,19 +124,20 @@ public record UpdateRow(
     return firstResult.displayName();
   }
 
+  /// Returns the check of the update. [#listAll] creates rows only for results that have one.
+  private UpdateCheckResult update() {
+    return firstResult.update().orElseThrow();
+  }
+
   UpdateDescription description() {
-    return firstResult
-        .update()
-        .map(UpdateCheckResult::description)
-        .orElse(UpdateDescription.ofUnread(/* isNewPackage= */ false));
+    return update().description();
   }
 
   /// Returns the package's version before the update, or empty if the package is new.
   Optional<Version> previous() {
-    return firstResult
-        .update()
-        .filter(update -> !update.description().isNewPackage())
-        .flatMap(UpdateCheckResult::previous)
+    return update()
+        .previous()
+        .filter(_ -> !description().isNewPackage())
         .or(() -> change.flatMap(PackageChange::before));
   }
 
@@ -168,7 +169,7 @@ public record UpdateRow(
   }
 
   Optional<SourceRevision> source() {
-    return firstResult.update().flatMap(update -> update.comparison().source());
+    return update().comparison().source();
   }
 
   /// Returns the texts of the columns: result, name, versions, size, and the commit or the reason.
@@ -217,7 +218,7 @@ public record UpdateRow(
     if (firstResult.hasCause(VerificationResultCause.NO_ANSWER)) {
       return "index unreachable";
     }
-    Optional<RepositoryProblem> obstacle = firstResult.update().orElseThrow().obstacle();
+    Optional<RepositoryProblem> obstacle = update().obstacle();
     List<String> reasons =
         Stream.concat(
                 obstacle.map(UpdateRow::formatObstacle).stream(),
@@ -242,9 +243,8 @@ public record UpdateRow(
   /// Returns why the update could not be fully checked, as an ID for the JSON report. A problem
   /// with the git repository takes precedence over the reason of the first unchecked file.
   Optional<String> findUncheckedReason() {
-    return firstResult
-        .update()
-        .flatMap(UpdateCheckResult::obstacle)
+    return update()
+        .obstacle()
         .map(problem -> problem.reason().toString())
         .or(() ->
             files().stream()
@@ -325,11 +325,7 @@ public record UpdateRow(
         ? new DiffSideLabels("new", "old")
         : new DiffSideLabels(
             firstResult.artifact().version(),
-            firstResult
-                .update()
-                .flatMap(UpdateCheckResult::previous)
-                .map(Version::toString)
-                .orElse("old"));
+            update().previous().map(Version::toString).orElse("old"));
   }
 
   /// Returns a hint with the `asaman diff` command that compares the old and the new version.

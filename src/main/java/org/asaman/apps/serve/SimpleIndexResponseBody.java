@@ -5,7 +5,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.zip.GZIPOutputStream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -203,8 +203,7 @@ record SimpleIndexResponseBody(byte[] gzippedBody, String etag) {
   }
 
   private static String buildDownloadUrl(ProjectName project, DistributionFile file) {
-    String name = URLEncoder.encode(file.filename(), StandardCharsets.UTF_8).replace("+", "%20");
-    return "../../files/" + project.value() + "/" + name;
+    return "../../files/" + project.value() + "/" + Urls.encode(file.filename());
   }
 
   /// Escapes text for use in HTML or XML, including inside double-quoted attributes.

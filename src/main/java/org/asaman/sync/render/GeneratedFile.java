@@ -50,9 +50,7 @@ public record GeneratedFile(Path path, OutputFormat format, String text, Supplie
   }
 
   /// Throws unless the file on disk has this text. `asaman verify wheels` makes this check.
-  ///
-  /// @param command the command that regenerates the file, for the error message
-  public void requireSameText(String command, ProgressListener listener) {
+  public void requireSameText(ProgressListener listener) {
     if (Files.isSymbolicLink(path)) {
       throw AsamanException.outdated(
           path,
@@ -62,19 +60,19 @@ public record GeneratedFile(Path path, OutputFormat format, String text, Supplie
     }
     Optional<String> difference =
         difference(
-            new VerifiedFileCheck(path, format, command).text(),
-            requireSameMeaning(command, listener));
+            new VerifiedFileCheck(path, format, "asaman sync").text(),
+            requireSameMeaning("asaman sync", listener));
     if (difference.isPresent()) {
-      throw notGenerated(path, difference.get(), command);
+      throw notGenerated(path, difference.get());
     }
   }
 
-  static AsamanException notGenerated(Path file, String difference, String command) {
+  static AsamanException notGenerated(Path file, String difference) {
     return AsamanException.outdated(
         file,
         "the file differs from what asaman generates",
         List.of(difference),
-        Hint.of("see what changed, then run `" + command + "`"));
+        Hint.of("see what changed, then run `asaman sync`"));
   }
 
   /// Throws unless the file on disk has the same requirements and hashes as this text. Comments may

@@ -89,8 +89,7 @@ public record GeneratedFiles(
     Path file = project.request().lockFile();
     return BuildLockFile.findUnknownComment(file, () -> lock(project))
         .map(comment ->
-            GeneratedFile.notGenerated(
-                file, "it has the comment " + GeneratedFile.quote(comment), "asaman sync"));
+            GeneratedFile.notGenerated(file, "it has the comment " + GeneratedFile.quote(comment)));
   }
 
   private static GeneratedFile verified(

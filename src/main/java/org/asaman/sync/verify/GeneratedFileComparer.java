@@ -132,7 +132,7 @@ record GeneratedFileComparer(
     List<Problem> problems = new ArrayList<>();
     for (GeneratedFile candidate : candidates) {
       try {
-        candidate.requireSameText("asaman sync", listener);
+        candidate.requireSameText(listener);
         return;
       } catch (AsamanException e) {
         problems.add(e.problem());

@@ -87,15 +87,13 @@ public final class ProjectVerifier {
     SyncPlan committed =
         SyncPlan.of(project.withWheels(wheel -> !storage.outdated().contains(wheel.file())));
     committed.warnOfSharedHashes(listener);
+    List<PlannedWheel> unshared =
+        committed.wheels().stream()
+            .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
+            .toList();
     engine
         .importBundle(project.request().build())
-        .ifPresent(bundle ->
-            BundleCheck.requireInputs(
-                bundle,
-                project.request(),
-                committed.wheels().stream()
-                    .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
-                    .toList()));
+        .ifPresent(bundle -> BundleCheck.requireInputs(bundle, project.request(), unshared));
     BuildPlanner planner = engine.newPlanner(project.files(), listener);
     TrustedRevision base =
         TrustedRevision.read(since, project, options.policy(), engine.store(), listener);
@@ -109,11 +107,7 @@ public final class ProjectVerifier {
     PackageIndexClients indexes = project.indexesOfBuilds(planner);
     WithdrawnReleaseCheck.Result pins =
         new WithdrawnReleaseCheck(committed, trusted::isNewPin, options.policy(), listener)
-            .run(
-                committed.wheels().stream()
-                    .filter(planned -> planned.action() != PlannedWheel.Action.SHARE)
-                    .toList(),
-                indexes);
+            .run(unshared, indexes);
     errors.addAll(pins.errors());
     WheelVerifier verifier =
         new WheelVerifier(
