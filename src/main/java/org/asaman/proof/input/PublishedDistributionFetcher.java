@@ -180,22 +180,18 @@ public record PublishedDistributionFetcher(DiskCacheStore store, PackageIndexCli
     return file.sha256().flatMap(store::findBySha256).orElseGet(() -> download(project, file));
   }
 
-  /// Returns the SHA-256 of the published wheel with this file name, or empty if the index has no
-  /// such wheel.
-  public Optional<String> findPublishedSha256(WheelName name) {
+  /// Returns the SHA-256 that a local wheel is expected to have, normally that of the published
+  /// wheel with the same name. Returns empty if the index has no such wheel.
+  public Optional<String> findExpectedSha256(WheelToVerify.OnDisk wheel) {
+    // A wheel that comes with its own sdist need not be published, so use the file's own hash.
+    if (wheel.sdist().isPresent()) {
+      return Optional.of(wheel.digest().hash());
+    }
+    WheelName name = wheel.name();
     return index.listFiles(name.name()).stream()
         .filter(file -> file.filename().equals(name.fileName()))
         .findFirst()
         .map(file -> file.sha256().orElseGet(() -> download(name.name(), file).hash()));
-  }
-
-  /// Returns the SHA-256 that a local wheel is expected to have, normally that of the published
-  /// wheel with the same name.
-  public Optional<String> findExpectedSha256(WheelToVerify.OnDisk wheel) {
-    // A wheel that comes with its own sdist need not be published, so use the file's own hash.
-    return wheel.sdist().isPresent()
-        ? Optional.of(wheel.digest().hash())
-        : findPublishedSha256(wheel.name());
   }
 
   /// Returns the identity of the wheel's publisher, or empty if the index does not list the wheel.

@@ -3,10 +3,8 @@ package org.asaman.sync.build;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -22,18 +20,12 @@ import org.asaman.sync.plan.SyncPlan;
 /// The build uses the tools that the build lock pins.
 public record ComparisonBuildRunner(WheelBuildService engine, BuildPlanner planner, SyncPlan plan) {
 
-  /// Builds the unmodified wheel unless it is cached, and then runs `task`. The comparison that
-  /// `task` receives is valid only until `task` returns.
+  /// Builds the unmodified wheel unless it is cached, and then runs `task`. The builder that `task`
+  /// receives is valid only until `task` returns.
   ///
   /// @throws AsamanException if this machine cannot reproduce the project's wheel, or if `task`
   ///   throws
-  public <T> T run(
-      PlannedWheel planned, ParallelTasks.InterruptibleFunction<ComparisonBuild, T> task)
-      throws InterruptedException {
-    return runWithBuilder(planned, (builder, wheel) -> task.apply(builder.newComparison(wheel)));
-  }
-
-  <T> T runWithBuilder(PlannedWheel planned, SingleTargetBuildPlan.ComparisonTask<T> task)
+  public <T> T run(PlannedWheel planned, SingleTargetBuildPlan.ComparisonTask<T> task)
       throws InterruptedException {
     if (plan.request().kind().hermetic() && !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       throw cannotBuildError();

@@ -54,7 +54,7 @@ public record PatchCheckRunner(WheelBuildService engine, BuildPlanner planner, S
             throw ComparisonBuildRunner.cannotBuildError();
           }
           return new ComparisonBuildRunner(engine, planner, plan)
-              .runWithBuilder(planned, WheelBuilder::checkPatches);
+              .run(planned, WheelBuilder::checkPatches);
         });
   }
 

@@ -106,35 +106,24 @@ public record SyncRequest(
     GroupAndExtraSelection stored = layout.storedChoice().selection();
     return stored.equals(packages.selection()) || !stored.includes(packages.selection())
         ? this
-        : new SyncRequest(
-            layout,
-            build.withPackages(packages.with(stored, packages.onlyBinary())),
-            upgrade,
-            kind,
-            mode,
-            install.map(part -> part.withSelection(packages.selection())),
-            sources);
+        : withSelection(stored, install.map(part -> part.withSelection(packages.selection())));
   }
 
   /// Returns a copy that does not build these groups, if it takes them only as [DefaultGroups].
   public SyncRequest withoutDefaultGroups(Set<String> names) {
-    DependencySelectionOptions packages = build.packages();
     GroupAndExtraSelection stated = layout.statedChoice().selection();
-    GroupAndExtraSelection selection =
-        packages
-            .selection()
-            .minusGroups(
-                layout.defaultGroups().names().stream()
-                    .filter(name -> names.contains(name) && !stated.hasGroup(name))
-                    .toList());
-    return new SyncRequest(
-        layout,
-        build.withPackages(packages.with(selection, packages.onlyBinary())),
-        upgrade,
-        kind,
-        mode,
-        install,
-        sources);
+    List<String> groups =
+        layout.defaultGroups().names().stream()
+            .filter(name -> names.contains(name) && !stated.hasGroup(name))
+            .toList();
+    return withSelection(build.packages().selection().minusGroups(groups), install);
+  }
+
+  private SyncRequest withSelection(
+      GroupAndExtraSelection selection, Optional<PackageInstallFilter> part) {
+    DependencySelectionOptions packages = build.packages();
+    BuildRequest newBuild = build.withPackages(packages.with(selection, packages.onlyBinary()));
+    return new SyncRequest(layout, newBuild, upgrade, kind, mode, part, sources);
   }
 
   /// Whether failed builds are retried with other settings. `--fix` asks for that. Until a sync has

@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.fetch.PatchedSource;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.AsamanException;
@@ -24,13 +23,11 @@ import org.asaman.sync.plan.PlannedWheel;
 final class PlannedUpdateBuild implements UpdateBuild {
   private final ProjectUpdateCheck check;
   private final PlannedWheel planned;
-  private final PackageIndexClient index;
   private final Supplier<Map<String, String>> patchedFiles = new Lazy<>(this::findPatchedFiles);
 
-  PlannedUpdateBuild(ProjectUpdateCheck check, PlannedWheel planned, PackageIndexClient index) {
+  PlannedUpdateBuild(ProjectUpdateCheck check, PlannedWheel planned) {
     this.check = check;
     this.planned = planned;
-    this.index = index;
   }
 
   @Override
@@ -49,7 +46,7 @@ final class PlannedUpdateBuild implements UpdateBuild {
     synchronized (check) {
       try {
         return new ComparisonBuildRunner(check.engine(), check.planner(), check.plan())
-            .run(planned, build -> compare(build, change.apply(build.source())));
+            .run(planned, (builder, wheel) -> compare(builder.newComparison(wheel), change));
       } catch (AsamanException e) {
         e.rethrowIfTransient();
         return reportSkippedBuild(Message.of(ProblemFormatter.oneLine(e.problem())));
@@ -57,8 +54,9 @@ final class PlannedUpdateBuild implements UpdateBuild {
     }
   }
 
-  private Optional<ComparisonBuild.Result> compare(ComparisonBuild build, SourceTree tree)
-      throws InterruptedException {
+  private Optional<ComparisonBuild.Result> compare(
+      ComparisonBuild build, UnaryOperator<SourceTree> change) throws InterruptedException {
+    SourceTree tree = change.apply(build.source());
     // If `tree` changes a file that the user has patched, build only in a sandbox without a
     // network. The user's patch may have removed harmful build code.
     return build.isConfined()
@@ -85,7 +83,7 @@ final class PlannedUpdateBuild implements UpdateBuild {
     if (planned.entry().isEmpty() || !planned.config().changesSource()) {
       return Map.of();
     }
-    SdistPrefetcher sources = new SdistPrefetcher(check.engine().store(), index);
+    SdistPrefetcher sources = new SdistPrefetcher(check.engine().store(), check.files().index());
     PatchedSource patched = sources.fetcher(planned).readPatched(sources.fetch(planned));
     Map<String, String> hashes = new HashMap<>();
     for (String path : patched.tree().changesFrom(patched.sdist().tree())) {

@@ -151,7 +151,7 @@ public record ProjectUpdateCheck(
                 source,
                 planned.line().allHashes(),
                 history,
-                new PlannedUpdateBuild(this, planned, index),
+                new PlannedUpdateBuild(this, planned),
                 hiddenRequirements,
                 describeOtherFiles(planned, history)));
       }
