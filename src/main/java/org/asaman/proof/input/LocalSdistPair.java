@@ -53,8 +53,7 @@ public record LocalSdistPair(WheelToVerify.OnDisk wheel, Path sdist, boolean isN
   private static boolean isDependency(Release release, Path directory) {
     return Stream.of(directory, directory.resolveSibling(""))
         .flatMap(folder ->
-            ExceptionTranslator.tryGet(() -> LockedProjectDependencies.findInDirectory(folder))
-                .flatMap(found -> found)
+            ExceptionTranslator.tryFind(() -> LockedProjectDependencies.findInDirectory(folder))
                 .stream())
         .anyMatch(locked -> !locked.findLockedVersions(release.name()).isEmpty());
   }

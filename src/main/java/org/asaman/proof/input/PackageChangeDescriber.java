@@ -51,8 +51,7 @@ final class PackageChangeDescriber {
   /// @param underOtherRules see [ProjectDifference#underOtherRules]
   PackageChangeDescriber(List<RequirementLine> underOtherRules) {
     this.moved =
-        underOtherRules.stream()
-            .flatMap(line -> DependencyToVerify.of(line).stream())
+        DependencyToVerify.listPins(underOtherRules)
             .map(DependencyToVerify::release)
             .collect(Collectors.toSet());
   }

@@ -241,15 +241,12 @@ public record UpdateFileSelector(
                 .isPresent())
         .filter(file -> file.mayHaveAnyHash(dependency.hashes()))
         .filter(file ->
-            dependency.hashes().isEmpty()
-                || file.hasAnyHash(dependency.hashes())
+            file.hasAnyHash(dependency.hashes())
                 || FileHasher.matchesAny(finder.download(file), dependency.hashes()));
   }
 
   private Optional<DistributionFile> findLockedSdist(DependencyToVerify dependency) {
-    return finder
-        .findSdist(dependency)
-        .filter(sdist -> dependency.hashes().isEmpty() || sdist.hasAnyHash(dependency.hashes()));
+    return finder.findSdist(dependency).filter(sdist -> sdist.hasAnyHash(dependency.hashes()));
   }
 
   private boolean allowsPython(DistributionFile file) {

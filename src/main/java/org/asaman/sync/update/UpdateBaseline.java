@@ -183,10 +183,8 @@ public final class UpdateBaseline {
   }
 
   private static boolean isPinOf(Replaced pin, PlannedWheel planned) {
-    List<Hash> hashes =
-        Stream.concat(pin.sdistHashes().stream(), pin.wheelHashes().stream()).toList();
     return pin.release().equals(planned.publicRelease())
-        && planned.lockedFile().mayHaveAnyHash(hashes);
+        && planned.lockedFile().mayHaveAnyHash(pin.allHashes());
   }
 
   /// Returns the baseline of the releases in a commit. This run is treated as a first sync only if

@@ -1,17 +1,15 @@
 package org.asaman.sync.write;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.buildrecord.BuildRecordIgnoreFile;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.sync.read.ProjectGit;
 
 /// What git has of the files in the wheel folder.
@@ -26,7 +24,7 @@ public final class TrackedFiles {
 
   /// Returns the given files that git tracks.
   public List<Path> among(List<Path> files) {
-    if (files.isEmpty() || !isInRepository(files.getFirst())) {
+    if (files.isEmpty() || !isInRepository()) {
       return List.of();
     }
     List<String> names = listNames();
@@ -37,7 +35,7 @@ public final class TrackedFiles {
 
   /// Whether git tracks a build record in the folder, even one that was deleted from disk.
   boolean hasBuildRecords() {
-    return isInRepository(git.folder().resolve(BuildRecordIgnoreFile.NAME))
+    return isInRepository()
         && ExceptionTranslator.tryGet(this::listNames).orElse(List.of()).stream()
             .anyMatch(name -> name.endsWith(BuildRecord.SUFFIX));
   }
@@ -48,7 +46,7 @@ public final class TrackedFiles {
 
   /// Whether the current commit has this file with exactly its present bytes.
   boolean canRestore(Path file) {
-    String id = isInRepository(file) ? blobIds.get().get(String.valueOf(file.getFileName())) : null;
+    String id = isInRepository() ? blobIds.get().get(String.valueOf(file.getFileName())) : null;
     return id != null && ProjectGit.hasBlobId(file, id);
   }
 
@@ -61,8 +59,7 @@ public final class TrackedFiles {
         .collect(Collectors.toMap(fields -> fields[3], fields -> fields[2], (first, _) -> first));
   }
 
-  private static boolean isInRepository(Path file) {
-    return ProjectPythonFinder.projectFolders(file).stream()
-        .anyMatch(folder -> Files.exists(folder.resolve(".git")));
+  private boolean isInRepository() {
+    return ProjectRootFinder.isInRepository(git.folder());
   }
 }
