@@ -1,6 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -99,7 +100,7 @@ record MachineCodeReproducer(
         selectFinalResult(initialRecipe, initialComparison, closestAttempt, isTransient);
     return new CompilerAttempt(
         attempt.recipe(),
-        RustCrateVersionLimiter.reportMismatchedCrates(
+        RustCrateMismatchFinder.reportMismatchedCrates(
             attempt.comparison(), findMismatchedCrates(closestAttempt), comparer.publishedWheel()),
         attempt.remark());
   }
@@ -158,14 +159,16 @@ record MachineCodeReproducer(
 
   private CompilerAttempt trySettings(RebuildRecipe recipe, RebuildCompilerSettings settings)
       throws InterruptedException {
-    Optional<Instant> crateCutoff = context.crateVersionLimiter().uploadTime();
+    Optional<Instant> crateCutoff = context.crateCutoff();
     CompilerAttempt attempt = build(recipe, settings, crateCutoff);
     if (!findMismatchedCrates(attempt).isEmpty()) {
-      CompilerAttempt olderCratesAttempt =
-          build(recipe, settings, context.crateVersionLimiter().dayBeforeUpload());
+      // Estimate that the publisher resolved the crates a day before the upload. That skips the
+      // versions released between the publisher's build and the upload.
+      Optional<Instant> dayBefore = crateCutoff.map(time -> time.minus(Duration.ofDays(1)));
+      CompilerAttempt olderCratesAttempt = build(recipe, settings, dayBefore);
       if (findMismatchedCrates(olderCratesAttempt).isEmpty()) {
         attempt = olderCratesAttempt;
-        crateCutoff = context.crateVersionLimiter().dayBeforeUpload();
+        crateCutoff = dayBefore;
       }
     }
     return differsOnlyInData(attempt) && settings.parseToolchain().isPresent()
@@ -193,7 +196,7 @@ record MachineCodeReproducer(
                 candidate.compilation());
     return compare(
         recipe.withCompilerSettings(
-            settings.withCrateVersionsOf(rebuiltWheel, context.crateVersionLimiter().cargoFiles())),
+            settings.withCrateVersionsOf(rebuiltWheel, context.source().cargo())),
         rebuiltWheel);
   }
 
@@ -201,7 +204,7 @@ record MachineCodeReproducer(
     List<String> resolvedCrates = attempt.recipe().compilation().orElseThrow().crateVersions();
     return resolvedCrates.isEmpty()
         ? List.of()
-        : RustCrateVersionLimiter.findMismatchedCrates(
+        : RustCrateMismatchFinder.findMismatchedCrates(
             compilerGuesser.get().crateVersions(),
             inspectRebuiltWheel(attempt).crateVersions(),
             resolvedCrates);

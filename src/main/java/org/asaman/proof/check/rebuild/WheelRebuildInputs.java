@@ -1,5 +1,6 @@
 package org.asaman.proof.check.rebuild;
 
+import java.time.Instant;
 import java.util.Optional;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -10,11 +11,15 @@ import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 
 /// The inputs shared by all attempts to rebuild one published wheel.
+///
+/// @param crateCutoff limits the Rust crates of an sdist without a `Cargo.lock` to the versions
+///   that existed at this time: the user's cutoff, or else the upload time from the index or the
+///   lock file. Empty to allow all versions
 record WheelRebuildInputs(
     PublishedDistributionFetcher.WheelAndSdist publishedFiles,
     SourcePackage source,
     SdistFileListing sdistListing,
-    RustCrateVersionLimiter crateVersionLimiter,
+    Optional<Instant> crateCutoff,
     PublishedToRebuiltWheelComparer comparer) {
 
   PublishedWheelRebuilder.RebuiltWheel build(
@@ -23,8 +28,7 @@ record WheelRebuildInputs(
       PublishedWheelRebuilder.ToolSelection tools,
       Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
-    return settings.build(
-        rebuilder, source, sdistListing, tools, crateVersionLimiter.uploadTime(), compilerSettings);
+    return settings.build(rebuilder, source, sdistListing, tools, crateCutoff, compilerSettings);
   }
 
   NativeDependencyScanner scanSource() {

@@ -150,7 +150,7 @@ public record WheelRebuildVerifier(
               files,
               source,
               sdistListing,
-              new RustCrateVersionLimiter(source.cargo(), crateCutoff),
+              crateCutoff,
               new PublishedToRebuiltWheelComparer(cache, referenceWheel, sdist, project));
       // The search for build settings stops early if only the files in `pathsNotInSdist` still
       // differ.

@@ -1,34 +1,22 @@
 package org.asaman.proof.check.rebuild;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.source.crates.RegistryCrate;
-import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail;
 
-/// Limits a rebuild to the Rust crate versions that existed when the wheel was uploaded, if the
-/// sdist has no `Cargo.lock`.
-///
-/// @param uploadTime the user's cutoff, or else the upload time from the index or the lock file;
-///   empty to allow all versions
-record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uploadTime) {
+/// Finds and reports the Rust crates of which a rebuild used another version than the publisher, as
+/// can happen if the sdist has no `Cargo.lock`.
+final class RustCrateMismatchFinder {
   private static final int MAX_REPORTED_CRATES = 5;
 
-  /// Returns the time one day before the wheel's upload, as an estimate of when the publisher
-  /// resolved the Rust crates.
-  Optional<Instant> dayBeforeUpload() {
-    // Resolving crates as of this time skips versions released between the publisher's build and
-    // the upload.
-    return uploadTime.map(time -> time.minus(Duration.ofDays(1)));
-  }
+  private RustCrateMismatchFinder() {}
 
   /// Returns the Rust crates, such as `serde-1.0.200`, for which the published wheel and the
   /// rebuild use different versions.
@@ -40,7 +28,7 @@ record RustCrateVersionLimiter(CargoFilePaths cargoFiles, Optional<Instant> uplo
     // Rust's standard library includes crates of its own.
     Set<String> resolvedNames =
         cratesResolvedByCargo.stream()
-            .map(RustCrateVersionLimiter::parseCrateName)
+            .map(RustCrateMismatchFinder::parseCrateName)
             .collect(Collectors.toSet());
     return cratesInPublishedBinaries.stream()
         .filter(crate ->
