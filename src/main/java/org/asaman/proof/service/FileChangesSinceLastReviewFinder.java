@@ -15,7 +15,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.diff.TextLineComparer;
 import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.proof.compare.filetree.OpenArchives;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
@@ -42,13 +42,12 @@ record FileChangesSinceLastReviewFinder(
       return result;
     }
     Map<VerificationFinding, VerificationFinding> replacements = new HashMap<>();
-    Map<String, Optional<SdistOrWheelWithGitBlobIds>> archives = new HashMap<>();
-    Function<String, Optional<FileTree>> openArchive =
-        filename ->
-            archives
-                .computeIfAbsent(filename, _ -> fetchArchive(ProjectName.of(projectName), filename))
-                .map(SdistOrWheelWithGitBlobIds::files);
-    try {
+    try (OpenArchives archives = new OpenArchives(fetcher.store(), /* extractsSdists= */ true)) {
+      Map<String, Optional<FileTree>> trees = new HashMap<>();
+      Function<String, Optional<FileTree>> openArchive =
+          filename ->
+              trees.computeIfAbsent(
+                  filename, _ -> fetchArchive(ProjectName.of(projectName), filename, archives));
       for (WaiverKey violation :
           AcceptedFindingsUpdatePlanner.findAcceptable(List.of(policy.evaluate(result)))) {
         if (violation.subject() instanceof AcceptedFinding.File currentFile
@@ -72,8 +71,6 @@ record FileChangesSinceLastReviewFinder(
               .ifPresent(replacement -> replacements.put(finding, replacement));
         }
       }
-    } finally {
-      archives.values().forEach(archive -> archive.ifPresent(SdistOrWheelWithGitBlobIds::close));
     }
     return result.mapFindings(findings ->
         findings.stream()
@@ -123,15 +120,12 @@ record FileChangesSinceLastReviewFinder(
         .flatMap(tree::readBytes);
   }
 
-  private Optional<SdistOrWheelWithGitBlobIds> fetchArchive(ProjectName project, String filename) {
+  private Optional<FileTree> fetchArchive(
+      ProjectName project, String filename, OpenArchives archives) {
     return ExceptionTranslator.tryFind(() ->
         fetcher.index().listFilesUnfiltered(project).stream()
             .filter(file -> file.filename().equals(filename))
             .findFirst()
-            .map(file ->
-                SdistOrWheelWithGitBlobIds.read(
-                    filename,
-                    fetcher.store().verifiedPath(fetcher.download(project, file)),
-                    fetcher.store())));
+            .map(file -> archives.open(filename, fetcher.download(project, file)).files()));
   }
 }
