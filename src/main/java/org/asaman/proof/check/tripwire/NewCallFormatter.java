@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -92,23 +91,13 @@ record NewCallFormatter(Release release, FileTree files) {
   private List<SourceLine> quoteWay(NewCall call) {
     Place start =
         call.change() == Change.IMPORTED ? call.place() : Place.ofStatement(call.occurrence());
-    return Stream.of(start, Place.ofEffect(call.occurrence()))
-        // Skip the top-level statement if its position is unknown, as when a property access or the
-        // implicit import of a parent package leads to the call.
-        .filter(place ->
-            place.offset() > 0
-                || place.equals(call.place())
-                || place.equals(Place.ofEffect(call.occurrence())))
-        .map(this::quote)
-        .collect(
-            Collectors.toMap(
-                line -> List.of(line.path(), line.number()),
-                line -> line,
-                (_, last) -> last,
-                LinkedHashMap::new))
-        .values()
-        .stream()
-        .toList();
+    SourceLine effect = quote(Place.ofEffect(call.occurrence()));
+    // Skip the top-level statement if its position is unknown, as when a property access or the
+    // implicit import of a parent package leads to the call.
+    SourceLine statement = start.offset() > 0 || start.equals(call.place()) ? quote(start) : effect;
+    return statement.path().equals(effect.path()) && statement.number() == effect.number()
+        ? List.of(effect)
+        : List.of(statement, effect);
   }
 
   private static String describeChange(NewCall call) {

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PublisherAttestation;
@@ -41,8 +40,7 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
       Release previousRelease,
       Supplier<List<WheelToVerify.Published>> previousWheels) {
     List<VerificationFinding> findings = new ArrayList<>();
-    BiConsumer<String, Ability> addFinding =
-        (member, capability) -> findings.add(capability.toFinding(wheel.release(), member));
+    Release release = wheel.release();
     Version previousVersion = previousRelease.version();
     try {
       List<WheelToVerify.Published> closestWheels =
@@ -55,24 +53,24 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
               .limit(MAX_PREVIOUS_WHEELS)
               .toList();
       if (closestWheels.isEmpty()) {
-        addFinding.accept(
-            "",
+        findings.add(
             new Ability(
-                ReasonCode.NO_PREVIOUS_WHEEL.with(previousVersion),
-                "could not be compared with "
-                    + previousVersion
-                    + ", of which the index has no wheel"));
+                    ReasonCode.NO_PREVIOUS_WHEEL.with(previousVersion),
+                    "could not be compared with "
+                        + previousVersion
+                        + ", of which the index has no wheel")
+                .toFinding(release));
       } else if (closestWheels.stream()
           .noneMatch(previousWheel -> previousWheel.sha256().equals(wheel.sha256()))) {
         scanCapabilities(wheel)
             .findAddedSince(closestWheels.stream().map(this::scanCapabilities).toList())
-            .forEach(entry -> addFinding.accept(entry.getKey(), entry.getValue()));
+            .forEach((ability, path) -> findings.add(ability.toFinding(release, path)));
         if (closestWheels.getFirst().source().isPresent() && wheel.source().isEmpty()) {
-          addFinding.accept("", describeLostSdist(previousVersion));
+          findings.add(describeLostSdist(previousVersion).toFinding(release));
         }
         findAttestationChange(
                 fetcher.findWheelFile(wheel), fetcher.findWheelFile(closestWheels.getFirst()))
-            .ifPresent(change -> addFinding.accept("", change));
+            .ifPresent(change -> findings.add(change.toFinding(release)));
       }
     } catch (AsamanException e) {
       MachineSetupException.throwIfExhausted(e);
@@ -80,14 +78,14 @@ public record RiskyPackageUpdateDetector(PublishedDistributionFetcher fetcher) {
       if (NetworkErrorClassifier.gotNoAnswer(e)) {
         throw e;
       }
-      addFinding.accept(
-          "",
+      findings.add(
           new Ability(
-              ReasonCode.FAILED_COMPARISON.with(previousVersion, CodedReason.of(e.problem())),
-              "could not be compared with "
-                  + previousVersion
-                  + ": "
-                  + ProblemFormatter.oneLine(e.problem())));
+                  ReasonCode.FAILED_COMPARISON.with(previousVersion, CodedReason.of(e.problem())),
+                  "could not be compared with "
+                      + previousVersion
+                      + ": "
+                      + ProblemFormatter.oneLine(e.problem()))
+              .toFinding(release));
     }
     Set<List<?>> seenKeys = new HashSet<>();
     return findings.stream()

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.CodedReason;
@@ -174,14 +173,9 @@ record RiskyWheelCapabilities(Map<Ability, String> pathByCapability) {
 
   /// Returns each [Ability] that this wheel has gained since `previousWheels`, paired with the path
   /// of the file in which it was found.
-  List<Map.Entry<String, Ability>> findAddedSince(List<RiskyWheelCapabilities> previousWheels) {
-    Predicate<Ability> isNew =
-        capability ->
-            previousWheels.stream()
-                .noneMatch(previousWheel -> previousWheel.pathByCapability.containsKey(capability));
-    return pathByCapability.entrySet().stream()
-        .filter(entry -> isNew.test(entry.getKey()))
-        .map(entry -> Map.entry(entry.getValue(), entry.getKey()))
-        .toList();
+  Map<Ability, String> findAddedSince(List<RiskyWheelCapabilities> previousWheels) {
+    Map<Ability, String> added = new LinkedHashMap<>(pathByCapability);
+    previousWheels.forEach(old -> added.keySet().removeAll(old.pathByCapability.keySet()));
+    return added;
   }
 }
