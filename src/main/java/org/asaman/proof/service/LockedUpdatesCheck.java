@@ -109,7 +109,7 @@ record LockedUpdatesCheck(
             changes(),
             new WheelToSdistQuickCheck(
                 new PublishedDistributionFetcher(store, index), options.asamanVersion()),
-            updateCheck.withIndex(index).start(),
+            updateCheck.start(index),
             updateCheck.listener())
         .run(dependencies);
   }

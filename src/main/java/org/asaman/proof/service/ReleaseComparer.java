@@ -38,11 +38,7 @@ public record ReleaseComparer(
   public record Result(
       String leftName, String rightName, List<String> notes, ChangedFiles changes) {}
 
-  private record Archive(Path file, String name, List<String> notes) {
-    Archive(Path file) {
-      this(file, file.toString(), List.of());
-    }
-  }
+  private record Archive(Path file, String name, List<String> notes) {}
 
   public Result compare(Side left, Side right) throws InterruptedException {
     try (WheelBuildService.RebuildSession session =
@@ -91,7 +87,7 @@ public record ReleaseComparer(
   private static Archive resolve(
       Side side, Side otherSide, Function<Release, ReleaseFiles> fileLister) {
     return switch (side) {
-      case Side.OnDisk(Path file) -> new Archive(file);
+      case Side.OnDisk(Path file) -> new Archive(file, file.toString(), List.of());
       case Side.Published(Release release) -> {
         String otherName = String.valueOf(((Side.OnDisk) otherSide).file().getFileName());
         ReleaseFiles lockedFiles = fileLister.apply(release);

@@ -37,19 +37,20 @@ public record UpdateCheckRunner(
   public Map<Release, UpdateCheckResult> run(
       List<PackageUpdate> updates, BiConsumer<Release, UpdateCheckResult> onResult)
       throws InterruptedException {
-    return updates.isEmpty() ? Map.of() : start().run(updates, listener, onResult);
+    return updates.isEmpty() ? Map.of() : start(index).run(updates, listener, onResult);
   }
 
-  /// Shows the check as a new stage in the progress display, and creates the check.
-  UpdateCheck start() {
+  /// Shows the check as a new stage in the progress display, and creates the check for the updates
+  /// that come from `updateIndex`.
+  UpdateCheck start(PackageIndexClient updateIndex) {
     listener.onEvent(new ProgressEvent.Stage("comparing updates with their repositories"));
     return new UpdateCheck(
         new UpdateCheck.Resources(
-            new PublishedDistributionFetcher(buildService.store(), index),
+            new PublishedDistributionFetcher(buildService.store(), updateIndex),
             new Lazy<>(() ->
                 new GitRepositoryCheck(
                     buildService.store(),
-                    index,
+                    updateIndex,
                     verifyConfig.repository(),
                     buildService.environment(),
                     listener,
@@ -57,9 +58,5 @@ public record UpdateCheckRunner(
             builders,
             config,
             verifyConfig.repository()));
-  }
-
-  UpdateCheckRunner withIndex(PackageIndexClient newIndex) {
-    return new UpdateCheckRunner(buildService, newIndex, builders, config, verifyConfig, listener);
   }
 }

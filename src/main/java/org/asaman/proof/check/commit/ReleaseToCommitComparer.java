@@ -114,6 +114,13 @@ public final class ReleaseToCommitComparer {
     return collector.toResult(releaseFiles.files(), commit, project);
   }
 
+  /// Like [#compare], but never builds the commit.
+  public static ComparisonResult compareWithoutBuild(
+      Release release, SdistOrWheelWithGitBlobIds files, GitCommitTree tree, String directory)
+      throws InterruptedException {
+    return compare(release, files, tree, directory, List.of(), ProjectConfig.NONE);
+  }
+
   /// Analyzes the build settings in a Git commit, in preparation for comparing the commit with
   /// `publishedFiles`.
   private static StaticallyAnalyzedProject analyzeProject(

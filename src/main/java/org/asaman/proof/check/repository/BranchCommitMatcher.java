@@ -15,6 +15,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.ReleaseCommitFinder.CandidateCommit;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
@@ -34,7 +35,6 @@ public record BranchCommitMatcher(
     Release release,
     ReleaseCommitFinder finder,
     SdistOrWheelWithGitBlobIds files,
-    GitRepositoryCheck.FileComparison comparison,
     Optional<ReleaseBaseline> baseline) {
   /// The maximum number of commits to compare file by file. It applies to the search of the main
   /// branches, and again to the search of all branches.
@@ -105,12 +105,11 @@ public record BranchCommitMatcher(
       DistributionFile file,
       SdistOrWheelWithGitBlobIds files,
       GitRepositoryCheckResult original,
-      Optional<ReleaseBaseline> baseline,
-      GitRepositoryCheck.FileComparison comparison)
+      Optional<ReleaseBaseline> baseline)
       throws InterruptedException {
     try {
       ReleaseCommitFinder finder = ReleaseCommitFinder.of(clone, release, files, file.uploadTime());
-      return new BranchCommitMatcher(release, finder, files, comparison, baseline).find(original);
+      return new BranchCommitMatcher(release, finder, files, baseline).find(original);
     } catch (AsamanException e) {
       e.rethrowIfTransient();
       return Optional.empty();
@@ -171,7 +170,7 @@ public record BranchCommitMatcher(
     String tag =
         (directory.isEmpty() ? "" : release.name().value() + "-") + "v" + release.version();
     ComparisonResult differences =
-        comparison.compare(
+        ReleaseToCommitComparer.compareWithoutBuild(
             release,
             files,
             finder.gitClone().openTree(candidate.commit(), Optional.of(tag)),

@@ -71,7 +71,8 @@ record CommitComparison(
                       archives.open(file),
                       (_, files, commit, directory) -> {
                         ComparisonResult comparison =
-                            compareWithoutBuild(release, files, commit, directory);
+                            ReleaseToCommitComparer.compareWithoutBuild(
+                                release, files, commit, directory);
                         byCommit.put(
                             List.of(commit.commit(), directory),
                             new ComparedCommit(comparison, commit.tag()));
@@ -117,13 +118,7 @@ record CommitComparison(
       return this;
     }
     return BranchCommitMatcher.search(
-            openClone(),
-            release,
-            file,
-            archives.open(file),
-            result,
-            baseline,
-            CommitComparison::compareWithoutBuild)
+            openClone(), release, file, archives.open(file), result, baseline)
         .map(match ->
             new CommitComparison(
                 archives,
@@ -135,13 +130,6 @@ record CommitComparison(
                     commitKey(match.result()).orElseThrow(),
                     new ComparedCommit(match.differences(), Optional.of(match.assumedTag())))))
         .orElse(this);
-  }
-
-  private static ComparisonResult compareWithoutBuild(
-      Release release, SdistOrWheelWithGitBlobIds files, GitCommitTree commit, String directory)
-      throws InterruptedException {
-    return ReleaseToCommitComparer.compare(
-        release, files, commit, directory, List.of(), ProjectConfig.NONE);
   }
 
   /// Returns how the files differ from the commit, or empty if no commit was found.

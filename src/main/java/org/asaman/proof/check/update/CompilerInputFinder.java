@@ -32,6 +32,7 @@ final class CompilerInputFinder {
   private final FileTracer tracer;
   private final FileTree wheel;
   private final FileTree sdist;
+  private final UnexplainedFiles differences;
   private final PreviousRelease previous;
   private final PreviousFiles previousSources;
   private final Set<String> machineCode;
@@ -46,6 +47,7 @@ final class CompilerInputFinder {
     this.tracer = tracer;
     this.wheel = tracer.archive.files();
     this.sdist = tracer.source.sdist().orElseThrow().archive.files();
+    this.differences = tracer.source.differences().orElseThrow().unexplainedFiles();
     this.previous = previous;
     this.previousSources = previousSources;
     this.machineCode = findMachineCode(wheel);
@@ -75,7 +77,7 @@ final class CompilerInputFinder {
   ///
   /// @param reportedPaths the sdist files that differ from the commit, except those that seem
   ///   unused
-  Set<String> findLikelyInputs(Set<String> reportedPaths, UnexplainedFiles differences) {
+  Set<String> findLikelyInputs(Set<String> reportedPaths) {
     Set<String> inputs =
         new HashSet<>(
             SdistBuildInputs.find(
@@ -91,13 +93,12 @@ final class CompilerInputFinder {
   /// omits compared with its commit, and that only a build can prove harmless.
   ///
   /// @param findings the differences that nothing else explains
-  List<VerificationFinding> findCandidates(
-      List<VerificationFinding> findings, UnexplainedFiles differences) {
+  List<VerificationFinding> findCandidates(List<VerificationFinding> findings) {
     List<VerificationFinding> candidates =
         Stream.concat(
                 findings.stream()
                     .filter(finding -> finding.existsInPublished() && !isRequirementList(finding)),
-                findOmissions(differences))
+                findOmissions())
             .toList();
     return candidates.stream().allMatch(this::isInherited)
             && (candidates.isEmpty() || machineCode.stream().allMatch(this::isOldBinary))
@@ -114,10 +115,10 @@ final class CompilerInputFinder {
             .anyMatch(difference -> difference.kind() == ArchiveDifference.Kind.METADATA);
   }
 
-  private Stream<VerificationFinding> findOmissions(UnexplainedFiles differences) {
+  private Stream<VerificationFinding> findOmissions() {
     return Stream.concat(
             differences.omittedPaths().stream().filter(path -> !wasOmitted(path)),
-            findDroppedSubmoduleFiles(differences).keySet().stream())
+            findDroppedSubmoduleFiles().keySet().stream())
         .map(path ->
             FindingCollector.attachFingerprint(
                 new VerificationFinding(FindingType.ONLY_IN_COMMIT, path, false, true, List.of()),
@@ -134,7 +135,7 @@ final class CompilerInputFinder {
 
   /// Returns the files that the previous sdist had and the new one lacks, inside submodules that
   /// asaman could not read.
-  private Map<String, SourceTree.Entry> findDroppedSubmoduleFiles(UnexplainedFiles differences) {
+  private Map<String, SourceTree.Entry> findDroppedSubmoduleFiles() {
     return differences.unreadSubmodules().isEmpty()
         ? Map.of()
         : findOldFiles(path -> differences.isInUnreadSubmodule(path) && !sdist.hasFile(path));
@@ -156,14 +157,11 @@ final class CompilerInputFinder {
   /// already had, because an attacker could plant an unused file in one release, and activate it in
   /// the next.
   List<VerificationFinding> findByBuilding(
-      List<VerificationFinding> candidates,
-      UnexplainedFiles differences,
-      RevertedSourceBuilder builder)
+      List<VerificationFinding> candidates, RevertedSourceBuilder builder)
       throws InterruptedException {
-    Map<String, SourceTree.Entry> substitutes =
-        new TreeMap<>(findDroppedSubmoduleFiles(differences));
+    Map<String, SourceTree.Entry> substitutes = new TreeMap<>(findDroppedSubmoduleFiles());
     Optional<ComparisonBuild.Result> result =
-        builder.buildWithout(pathsOf(candidates), differences, substitutes);
+        builder.buildWithout(pathsOf(candidates), substitutes);
     if (result.isEmpty()) {
       return candidates;
     }
@@ -186,7 +184,7 @@ final class CompilerInputFinder {
     otherPaths.removeAll(pathsOf(likelyInputs));
     return otherPaths.isEmpty()
             || builder
-                .buildWithout(otherPaths, differences, substitutes)
+                .buildWithout(otherPaths, substitutes)
                 .filter(this::hasSameMachineCode)
                 .isPresent()
         ? likelyInputs

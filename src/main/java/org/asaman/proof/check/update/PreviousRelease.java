@@ -545,7 +545,7 @@ final class PreviousRelease {
             .flatMap(old -> old.wheels().stream())
             .min(Comparator.comparing(WheelName::of, mostSimilarFirst()));
     if (replaced.isEmpty() || ownWheel.isPresent()) {
-      return ownWheel.map(file -> archives.open(WheelName.of(file).fileName(), file));
+      return ownWheel.map(file -> archives.files().open(WheelName.of(file).fileName(), file));
     }
     // If asaman built the update, build the previous release too. Its published wheel may have
     // files that the project's own build never installed.

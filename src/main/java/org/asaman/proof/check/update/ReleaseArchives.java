@@ -1,6 +1,5 @@
 package org.asaman.proof.check.update;
 
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +60,6 @@ public final class ReleaseArchives implements AutoCloseable {
 
   SdistOrWheelWithGitBlobIds open(DistributionFile file) {
     return files.open(file.filename(), download(file));
-  }
-
-  SdistOrWheelWithGitBlobIds open(String fileName, Path file) {
-    return files.open(fileName, file);
   }
 
   /// Finds the commit that matches `source` best, and compares the two.

@@ -20,7 +20,6 @@ import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.commit.WheelAndSdistBuilder;
 import org.asaman.proof.check.commit.WheelBuiltFromCommitCheck;
 
@@ -35,9 +34,9 @@ record RevertedSourceBuilder(
   /// @param substitutes the content for those of `paths` that the commit lacks. A path that is
   ///   neither in the commit nor in this map is deleted
   Optional<ComparisonBuild.Result> buildWithout(
-      Set<String> paths, UnexplainedFiles differences, Map<String, SourceTree.Entry> substitutes)
-      throws InterruptedException {
-    Map<String, GitCommitTree.Entry> blobs = new HashMap<>(differences.commitEntries());
+      Set<String> paths, Map<String, SourceTree.Entry> substitutes) throws InterruptedException {
+    Map<String, GitCommitTree.Entry> blobs =
+        new HashMap<>(comparison.differences().orElseThrow().unexplainedFiles().commitEntries());
     blobs.keySet().retainAll(paths);
     Optional<Map<String, SourceTree.Entry>> committedFiles =
         comparison

@@ -130,9 +130,7 @@ final class SdistEvidence {
             .collect(Collectors.toSet());
     UnexplainedFiles unexplained = differences.orElseThrow().unexplainedFiles();
     Set<String> inputs =
-        hasMachineCode()
-            ? compilerInputs.get().findLikelyInputs(reportedPaths, unexplained)
-            : Set.of();
+        hasMachineCode() ? compilerInputs.get().findLikelyInputs(reportedPaths) : Set.of();
     boolean isBesideMachineCode =
         wheelFiles.stream()
             .anyMatch(file -> FileTable.findRow(file).reason() == Reason.MACHINE_CODE);
@@ -188,9 +186,7 @@ final class SdistEvidence {
   private List<VerificationFinding> findCandidates() {
     return differences.isEmpty() || !hasMachineCode()
         ? List.of()
-        : compilerInputs
-            .get()
-            .findCandidates(listUnexplained(), differences.get().unexplainedFiles());
+        : compilerInputs.get().findCandidates(listUnexplained());
   }
 
   /// Returns the facts on the differing files in the sdist from which asaman compiled the wheel. It
@@ -202,11 +198,7 @@ final class SdistEvidence {
       return List.of();
     }
     Set<VerificationFinding> inputs =
-        Set.copyOf(
-            compilerInputs
-                .get()
-                .findByBuilding(
-                    candidates, differences.orElseThrow().unexplainedFiles(), createBuilder()));
+        Set.copyOf(compilerInputs.get().findByBuilding(candidates, createBuilder()));
     return candidates.stream()
         .map(finding ->
             toFile(
@@ -233,9 +225,7 @@ final class SdistEvidence {
             .filter(VerificationFinding::existsInPublished)
             .map(VerificationFinding::path)
             .collect(Collectors.toSet());
-    if (createBuilder()
-            .buildWithout(paths, differences.get().unexplainedFiles(), Map.of())
-            .orElse(null)
+    if (createBuilder().buildWithout(paths, Map.of()).orElse(null)
         instanceof ComparisonBuild.Built built) {
       wheel.markReproduced(Predicate.not(RevertedSourceBuilder.changedPaths(built)::contains));
       return true;

@@ -188,7 +188,7 @@ public final class UpdateCheck {
       PackageUpdate update, ReleaseArchives archives, Supplier<UpdateIdentity> lockedRelease)
       throws InterruptedException {
     PreviousRelease previous = new PreviousRelease(update, archives);
-    SdistOrWheelWithGitBlobIds wheel = archives.open(update.fileName(), update.wheel());
+    SdistOrWheelWithGitBlobIds wheel = archives.files().open(update.fileName(), update.wheel());
     FileTree installed = wheel.toInstalledLayout(update.name().release());
     Tripwire tripwire =
         new Tripwire(

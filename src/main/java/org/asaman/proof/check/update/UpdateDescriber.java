@@ -31,6 +31,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -133,13 +134,7 @@ record UpdateDescriber(
   /// time, because a wheel may be added to an old release.
   private Optional<UpdateRemark> findAge() {
     return ExceptionTranslator.tryFind(() ->
-            tracer
-                .source
-                .resources()
-                .fetcher()
-                .index()
-                .listFilesFromAllIndexes(update.name().name())
-                .stream()
+            fetcher().index().listFilesFromAllIndexes(update.name().name()).stream()
                 .filter(file ->
                     file.filename().equals(update.fileName())
                         && update.origin() == PackageUpdate.WheelOrigin.PUBLISHED)
@@ -155,6 +150,10 @@ record UpdateDescriber(
                     ? ProblemFormatter.pluralize(age.toHours(), "hour")
                     : ProblemFormatter.pluralize(age.toDays(), "day"))
         .map(age -> new UpdateRemark(Kind.RECENT, age));
+  }
+
+  private PublishedDistributionFetcher fetcher() {
+    return tracer.source.resources().fetcher();
   }
 
   private boolean isNewPackage() {
@@ -231,7 +230,7 @@ record UpdateDescriber(
             remarks.add(
                 new UpdateRemark(Kind.LOST_SDIST, previous.version().orElseThrow().toString()));
           }
-          new RiskyPackageUpdateDetector(tracer.source.resources().fetcher())
+          new RiskyPackageUpdateDetector(fetcher())
               .findAttestationChange(update.source(), old)
               .flatMap(change -> toRemark(change.reason(), ""))
               .or(() -> findOtherWorkflow(old))
@@ -243,10 +242,7 @@ record UpdateDescriber(
   private Optional<UpdateRemark> findOtherWorkflow(DistributionFile old) {
     Function<DistributionFile, Optional<String>> workflowOf =
         file ->
-            tracer
-                .source
-                .resources()
-                .fetcher()
+            fetcher()
                 .index()
                 .fetchAttestation(file, _ -> {})
                 .flatMap(PublisherAttestation::workflow);
