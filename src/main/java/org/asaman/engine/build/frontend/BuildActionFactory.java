@@ -132,11 +132,7 @@ public final class BuildActionFactory {
       inputRoot.addFile(workingDirectory + "/.cargo/config.toml", vendoredCrates.configuration());
     });
     inputRoot.addFile(workingDirectory + "/runner.py", store.putText(runnerScript));
-    for (String name : listExtraScripts(source, variant)) {
-      inputRoot.addFile(
-          workingDirectory + "/" + name,
-          store.putText(ClasspathResources.text("engine/frontend/" + name)));
-    }
+    addScripts(inputRoot, workingDirectory, "engine/frontend", listExtraScripts(source, variant));
     if (source.regeneratesCythonFiles()) {
       for (var file : source.cythonFiles().unpatchedSources().entrySet()) {
         inputRoot.addFile(workingDirectory + "/unpatched/" + file.getKey(), file.getValue());
@@ -175,6 +171,18 @@ public final class BuildActionFactory {
         original.satisfiedRequirements(),
         Goal.BUILD,
         variant);
+  }
+
+  /// Adds the scripts `names` from a folder of asaman's resources to an action's working directory.
+  public void addScripts(
+      MerkleTreeBuilder inputRoot,
+      String workingDirectory,
+      String resourceFolder,
+      List<String> names) {
+    for (String name : names) {
+      String script = ClasspathResources.text(resourceFolder + "/" + name);
+      inputRoot.addFile(workingDirectory + "/" + name, store.putText(script));
+    }
   }
 
   /// Stores the command of an action that runs the build's Python, and returns its digest. The

@@ -24,13 +24,11 @@ import org.asaman.formats.requirements.Release;
 /// example for lack of a GPU, the mismatch is not the cause.
 ///
 /// @param response the result of the import that may have failed
-/// @param imports the package's `imports` setting
 record BuildToolMismatchCheck(
     ImportTestRunner importTest,
     DependencyWheelFinder wheels,
     WheelUnderTest testedWheel,
-    ImportTestResponse response,
-    Optional<List<String>> imports) {
+    ImportTestResponse response) {
   /// Matches the ABI mismatch errors of numpy, Cython and the dynamic loader.
   private static final Pattern ABI_ERROR_PATTERN =
       Pattern.compile(
@@ -91,7 +89,7 @@ record BuildToolMismatchCheck(
       InstallerBuildSettings installer,
       PackageSettingsFile settingsFile)
       throws InterruptedException {
-    if (failure.isEmpty() || candidates.isEmpty() || imports.filter(List::isEmpty).isPresent()) {
+    if (failure.isEmpty() || candidates.isEmpty() || testedWheel.isTestDisabled()) {
       return Optional.empty();
     }
     List<BuildToolMismatch> causes = findCauses(failure.get(), candidates);
@@ -165,7 +163,7 @@ record BuildToolMismatchCheck(
     tools.forEach(tool -> available.put(tool.tool(), tool.workingWheel().orElseThrow()));
     DependencyWheelFinder.Dependencies dependencies =
         new DependencyWheelFinder.Dependencies(available, response.dependencies().missing());
-    ImportTestResponse retry = importTest.run(testedWheel, dependencies, imports);
+    ImportTestResponse retry = importTest.run(testedWheel, dependencies);
     return retry.skipReason().isPresent() ? Optional.empty() : Optional.of(retry.failures());
   }
 

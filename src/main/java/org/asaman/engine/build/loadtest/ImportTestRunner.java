@@ -71,8 +71,7 @@ public record ImportTestRunner(
   ///
   /// Installing all packages at once would be slow, and any update would invalidate every cached
   /// result.
-  ImportTestResponse runWithUndeclaredImports(
-      WheelUnderTest wheel, DependencyWheelFinder wheels, Optional<List<String>> imports)
+  ImportTestResponse runWithUndeclaredImports(WheelUnderTest wheel, DependencyWheelFinder wheels)
       throws InterruptedException {
     Set<String> modules = new HashSet<>(wheel.untestedCode().changedPackages());
     if (!modules.isEmpty()
@@ -81,7 +80,7 @@ public record ImportTestRunner(
       modules.clear();
     }
     ImportTestResponse response =
-        run(wheel, wheels.resolveDependencies(wheel.release(), wheel.digest(), modules), imports);
+        run(wheel, wheels.resolveDependencies(wheel.release(), wheel.digest(), modules));
     while (modules.addAll(response.missingModules())) {
       DependencyWheelFinder.Dependencies dependencies =
           wheels.resolveDependencies(wheel.release(), wheel.digest(), modules);
@@ -89,19 +88,15 @@ public record ImportTestRunner(
           || isTooLarge(wheel.digest(), dependencies)) {
         break;
       }
-      response = run(wheel, dependencies, imports);
+      response = run(wheel, dependencies);
     }
     return response;
   }
 
-  ImportTestResponse run(
-      WheelUnderTest wheel,
-      DependencyWheelFinder.Dependencies dependencies,
-      Optional<List<String>> imports)
+  ImportTestResponse run(WheelUnderTest wheel, DependencyWheelFinder.Dependencies dependencies)
       throws InterruptedException {
     Release release = wheel.release();
-    BuildAction action =
-        actionFactory.create(wheel, dependencies, imports, runner.systemToolchain());
+    BuildAction action = actionFactory.create(wheel, dependencies, runner.systemToolchain());
     Optional<BuildActionResult> cachedResult = runner.cache().get(action);
     BuildActionResult result;
     try {

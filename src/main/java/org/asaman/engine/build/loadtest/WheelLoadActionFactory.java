@@ -18,7 +18,6 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.wheel.RuntimeLibraries;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -66,13 +65,15 @@ public record WheelLoadActionFactory(
   /// @param selfContained true if the wheel must bundle the shared libraries that it needs. GPU
   ///   drivers and basic libraries such as glibc are exempt
   /// @param systemLibraries further libraries that the wheel may load from the system
+  /// @param imports the package's `imports` setting, which lists the modules to test
   record WheelUnderTest(
       Release release,
       Digest digest,
       List<String> prebuiltBinaries,
       UntestedCode untestedCode,
       boolean selfContained,
-      List<String> systemLibraries) {
+      List<String> systemLibraries,
+      Optional<List<String>> imports) {
     static WheelUnderTest ofBuilt(
         BuiltWheel wheel, UntestedCode untestedCode, TargetSystem system) {
       return new WheelUnderTest(
@@ -81,10 +82,12 @@ public record WheelLoadActionFactory(
           wheel.prebuiltBinaries(),
           untestedCode,
           system.bundlesLibraries(),
-          system.unbundledLibraryPatterns(wheel.source()));
+          system.unbundledLibraryPatterns(wheel.source()),
+          ImportTestRunner.configuredImports(wheel.source()));
     }
 
-    static WheelUnderTest ofPublished(Release release, Digest wheel) {
+    static WheelUnderTest ofPublished(
+        Release release, Digest wheel, Optional<List<String>> imports) {
       return new WheelUnderTest(
           release,
           wheel,
@@ -92,17 +95,22 @@ public record WheelLoadActionFactory(
           UntestedCode.NONE,
           /* selfContained= */ false,
           Stream.concat(MANYLINUX_LIBRARIES.stream(), Stream.of("libcuda.so*", "libnvidia-*"))
-              .toList());
+              .toList(),
+          imports);
+    }
+
+    /// Whether `imports = []` turns the import test off.
+    boolean isTestDisabled() {
+      return imports.filter(List::isEmpty).isPresent();
     }
   }
 
   BuildAction create(
       WheelUnderTest wheel,
       DependencyWheelFinder.Dependencies dependencies,
-      Optional<List<String>> imports,
       SystemToolchain toolchain) {
     Map<String, Object> request = new TreeMap<>();
-    request.put("imports", imports);
+    request.put("imports", wheel.imports());
     request.put("host", DependencyWheelFinder.pluginHost(wheel.release()));
     request.put("copied", wheel.prebuiltBinaries());
     request.put("generated", wheel.untestedCode().generatedModules());
@@ -121,11 +129,8 @@ public record WheelLoadActionFactory(
     inputRoot.addFile(
         workingDirectory + "/request.json",
         store.put(JsonMapper.shared().writeValueAsBytes(request)));
-    for (String script : List.of("load.py", "imports.py")) {
-      inputRoot.addFile(
-          workingDirectory + "/" + script,
-          store.putText(ClasspathResources.text("engine/load/" + script)));
-    }
+    buildActionFactory.addScripts(
+        inputRoot, workingDirectory, "engine/load", List.of("load.py", "imports.py"));
     inputRoot.addFile(workingDirectory + "/own.whl", wheel.digest());
     dependencies
         .available()

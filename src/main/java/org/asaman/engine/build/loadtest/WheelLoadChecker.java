@@ -88,9 +88,7 @@ public record WheelLoadChecker(
     if (!dependencies.missing().isEmpty() || !untestedCode.changedPackages().isEmpty()) {
       return Optional.empty();
     }
-    ImportTestResponse response =
-        importTest.run(
-            testedWheel, dependencies, ImportTestRunner.configuredImports(wheel.source()));
+    ImportTestResponse response = importTest.run(testedWheel, dependencies);
     return response.missingModules().isEmpty()
         ? Optional.of(evaluate(wheel, testedWheel, response, published))
         : Optional.empty();
@@ -100,9 +98,7 @@ public record WheelLoadChecker(
   public Verdict testBuilt(BuiltWheel wheel, UntestedCode untestedCode, PublishedWheel published)
       throws InterruptedException {
     WheelUnderTest testedWheel = WheelUnderTest.ofBuilt(wheel, untestedCode, system);
-    ImportTestResponse response =
-        importTest.runWithUndeclaredImports(
-            testedWheel, wheels, ImportTestRunner.configuredImports(wheel.source()));
+    ImportTestResponse response = importTest.runWithUndeclaredImports(testedWheel, wheels);
     return evaluate(wheel, testedWheel, response, published);
   }
 
@@ -115,10 +111,10 @@ public record WheelLoadChecker(
         || imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    WheelUnderTest wheel = WheelUnderTest.ofPublished(release, wheels.cache(kept.file()));
-    ImportTestResponse response = importTest.runWithUndeclaredImports(wheel, wheels, imports);
+    WheelUnderTest wheel = WheelUnderTest.ofPublished(release, wheels.cache(kept.file()), imports);
+    ImportTestResponse response = importTest.runWithUndeclaredImports(wheel, wheels);
     Optional<Problem> error =
-        new BuildToolMismatchCheck(importTest, wheels, wheel, response, imports)
+        new BuildToolMismatchCheck(importTest, wheels, wheel, response)
             .checkKept(kept)
             .map(Problem.class::cast);
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
@@ -141,10 +137,8 @@ public record WheelLoadChecker(
       ImportTestResponse response,
       PublishedWheel published)
       throws InterruptedException {
-    Optional<List<String>> imports = ImportTestRunner.configuredImports(wheel.source());
     var mismatch =
-        new BuildToolMismatchCheck(importTest, wheels, testedWheel, response, imports)
-            .checkBuilt(wheel);
+        new BuildToolMismatchCheck(importTest, wheels, testedWheel, response).checkBuilt(wheel);
     if (mismatch.isPresent()) {
       return new Verdict(
           new WheelLoadResult(
@@ -170,8 +164,7 @@ public record WheelLoadChecker(
         dependencies.missing().isEmpty()
             && failures.stream()
                 .noneMatch(failure -> failure.kind() == WheelLoadFailure.Kind.SYSTEM_LIBRARY);
-    boolean isDisabled =
-        ImportTestRunner.configuredImports(source).filter(List::isEmpty).isPresent();
+    boolean isDisabled = testedWheel.isTestDisabled();
     Optional<WheelLoadFailure> defect =
         failures.stream()
             .filter(
@@ -215,13 +208,11 @@ public record WheelLoadChecker(
     if (file.isEmpty()) {
       return Optional.empty();
     }
-    List<String> imported =
-        importTest
-            .run(
-                WheelUnderTest.ofPublished(source.release(), wheels.cache(file.get())),
-                response.dependencies(),
-                Optional.of(errors.stream().map(WheelLoadFailure::location).toList()))
-            .importedModules();
+    List<String> modules = errors.stream().map(WheelLoadFailure::location).toList();
+    WheelUnderTest wheel =
+        WheelUnderTest.ofPublished(
+            source.release(), wheels.cache(file.get()), Optional.of(modules));
+    List<String> imported = importTest.run(wheel, response.dependencies()).importedModules();
     return errors.stream().filter(error -> imported.contains(error.location())).findFirst();
   }
 
@@ -308,7 +299,7 @@ public record WheelLoadChecker(
     }
     ImportTestResponse response =
         importTest.runWithUndeclaredImports(
-            WheelUnderTest.ofPublished(release, wheel), wheels, imports);
+            WheelUnderTest.ofPublished(release, wheel, imports), wheels);
     DependencyWheelFinder.Dependencies dependencies = response.dependencies();
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response.skipReason().ifPresent(reason -> reportSkipped(release, reason, Severity.NOTE));
@@ -339,7 +330,7 @@ public record WheelLoadChecker(
     }
     ImportTestResponse response =
         importTest.runWithUndeclaredImports(
-            WheelUnderTest.ofPublished(release, wheels.cache(wheel)), wheels, imports);
+            WheelUnderTest.ofPublished(release, wheels.cache(wheel), imports), wheels);
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     String python = "Python " + system.python().target().python();
     Optional<WheelLoadFailure> defect =

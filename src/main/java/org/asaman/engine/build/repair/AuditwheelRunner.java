@@ -23,7 +23,6 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -106,10 +105,7 @@ public record AuditwheelRunner(
             : system.bundlesLibraries()
                 ? List.of("repair.py", "portable.py")
                 : List.of("repair.py");
-    scripts.forEach(name ->
-        inputRoot.addFile(
-            workingDirectory + "/" + name,
-            store.putText(ClasspathResources.text("engine/repair/" + name))));
+    actionFactory.addScripts(inputRoot, workingDirectory, "engine/repair", scripts);
     inputRoot.addFile(
         workingDirectory + "/request.json", store.putText(JSON.writeValueAsString(request)));
     inputRoot.addDirectory(workingDirectory + "/env", environment.directoryDigest());
