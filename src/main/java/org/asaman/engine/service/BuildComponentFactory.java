@@ -187,13 +187,10 @@ final class BuildComponentFactory {
     logs =
         new BuildLogReporter(
             store,
+            system,
             new Lazy<>(system::distroPackageLookup),
-            system::rootfs,
             settings.isolation(),
-            new Lazy<>(plan::specifiersByProject),
-            system.buildStrategy(),
-            Optional.of(system.python().name())
-                .filter(_ -> system.rules().supportsMultiTargetLock()));
+            new Lazy<>(plan::specifiersByProject));
     crateProvider =
         new RustCrateProvider(
             store,

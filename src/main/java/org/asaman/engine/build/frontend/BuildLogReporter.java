@@ -7,16 +7,12 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.conda.CondaPackage;
-import org.asaman.engine.conda.PackagePins;
-import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -26,6 +22,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
+import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.PythonVersionName;
@@ -42,20 +39,15 @@ import org.asaman.formats.wheel.WheelContents;
 
 /// Saves build logs, and turns failed builds into errors with a log excerpt and a hint.
 ///
-/// @param rootfs returns the root file system for a package's pinned tools
 /// @param isolation false if the user passed `--no-isolation`
 /// @param applicationPackages the application's dependencies and their allowed versions. If a build
 ///   lacks one of these packages, the hint suggests those versions
-/// @param replaceablePython the Python that runs the builds; empty if this run does not support the
-///   `build-python` setting
 public record BuildLogReporter(
     DiskCacheStore store,
+    TargetSystem system,
     Supplier<DistroPackageLookup> distro,
-    Function<PackagePins, Optional<RootfsProgramRunner>> rootfs,
     boolean isolation,
-    Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
-    NativeOrCrossBuildStrategy buildStrategy,
-    Optional<PythonVersionName> replaceablePython) {
+    Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages) {
   private static final Pattern EXHAUSTED_PATTERN =
       Pattern.compile(
           "No space left on device|Cannot allocate memory|Killed signal|signal: 9, SIGKILL");
@@ -101,7 +93,7 @@ public record BuildLogReporter(
             applicationPackages.get(),
             olderPythons(source),
             new InstalledCondaPackages(
-                condaPackages, () -> rootfs.apply(source.pins()).map(RootfsProgramRunner::rootfs)),
+                condaPackages, () -> system.rootfs(source.pins()).map(RootfsProgramRunner::rootfs)),
             new Lazy<>(() -> listCythonModules(source))));
   }
 
@@ -130,13 +122,13 @@ public record BuildLogReporter(
   /// that has compilers gets none, as its wheel will not be pure. Nor does a build tool, which runs
   /// on the Python of the build that needs it.
   private List<String> olderPythons(SourcePackage source) {
-    if (replaceablePython.isEmpty()
+    if (!system.rules().supportsMultiTargetLock()
         || source.isLocalProject()
         || source.pins().hasCompiler()
         || !applicationPackages.get().containsKey(source.name())) {
       return List.of();
     }
-    String current = replaceablePython.get().languageVersion();
+    String current = system.python().name().languageVersion();
     return PythonVersionName.HERMETIC_VERSIONS.stream()
         .takeWhile(python -> PythonVersionName.OLDEST_FIRST.compare(python, current) < 0)
         .filter(python ->
@@ -167,7 +159,7 @@ public record BuildLogReporter(
     Message message =
         explanation
             .hint()
-            .addTo(failure.withSummary(buildStrategy.describeFailure(failure.summary())));
+            .addTo(failure.withSummary(system.buildStrategy().describeFailure(failure.summary())));
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
@@ -182,14 +174,15 @@ public record BuildLogReporter(
 
   /// Returns the error for a build that succeeded but produced a wheel for the wrong platform.
   public AsamanException wrongPlatformError(SourcePackage source, String message) {
-    return errorWithoutLog(source, buildStrategy.describeFailure(message), workaroundHint(source));
+    return errorWithoutLog(
+        source, system.buildStrategy().describeFailure(message), workaroundHint(source));
   }
 
   /// Returns the hint for a package whose build produces no usable wheel.
   public Hint workaroundHint(SourcePackage source) {
     return source.isLocalProject()
         ? Hint.of("fix the project's build configuration")
-        : buildStrategy.onlyBinaryHint(source.name());
+        : system.buildStrategy().onlyBinaryHint(source.name());
   }
 
   public static AsamanException nativeCodeError(SourcePackage source) {
