@@ -278,8 +278,6 @@ public record BuildPlanner(
       List<InterpreterFilteredRequirements> inputs,
       List<PackageBuildPlan> packages,
       Optional<BuildLock> projectLock) {
-    List<Path> folders =
-        Collections.nCopies(projectLock.isPresent() ? packages.size() : 0, Path.of("."));
     BuildPlan basePlan =
         createBasePlan(
             request.withOnlyInputs(
@@ -289,7 +287,7 @@ public record BuildPlanner(
     // With `--hermetic`, Python is part of the toolchain. Select the toolchain first, because a
     // later step compares its Python version with the one in the build lock.
     Optional<ToolchainRequest> toolchain =
-        folders.isEmpty()
+        projectLock.isEmpty()
             ? ToolchainPlanner.selectForPlan(basePlan.withPackages(packages, List.of(), List.of()))
             : projectLock.flatMap(BuildLock::toolchain).map(ToolchainRequest::exactly);
     TargetSystemFactory.rejectInHermeticBuild(
@@ -297,7 +295,7 @@ public record BuildPlanner(
             && toolchain.filter(candidate -> candidate.spec().isHermetic()).isPresent(),
         "--root");
     BuildPlan plan = withToolchain(basePlan, toolchain, CachePolicy.USE);
-    if (folders.isEmpty()) {
+    if (projectLock.isEmpty()) {
       return plan.withPackages(packages, List.of(), List.of());
     }
     LocalProjectBuildPlanner planner = new LocalProjectBuildPlanner(plan, inputFiles, listener);
@@ -305,7 +303,7 @@ public record BuildPlanner(
     return plan.withPackages(
         List.of(),
         List.of(),
-        folders.stream().map(folder -> planner.planVerification(folder, installer)).toList());
+        packages.stream().map(_ -> planner.planVerification(Path.of("."), installer)).toList());
   }
 
   /// Returns a plan for each Python that `asaman verify` may use to rebuild published wheels. The

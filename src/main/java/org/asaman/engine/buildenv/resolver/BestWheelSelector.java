@@ -69,8 +69,7 @@ public final class BestWheelSelector {
   public Optional<DistributionFile> select(Release release, List<DistributionFile> files) {
     return files.stream()
         .flatMap(this::toCandidate)
-        .filter(candidate ->
-            release.equals(new Release(candidate.name().name(), candidate.name().version())))
+        .filter(candidate -> release.equals(candidate.name().release()))
         .min(BEST_FIRST)
         .map(Candidate::file);
   }

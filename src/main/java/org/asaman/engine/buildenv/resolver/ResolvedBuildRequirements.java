@@ -28,8 +28,7 @@ public record ResolvedBuildRequirements(
     List<PinnedBuildRequirement> pins,
     Optional<ExcludeNewerCutoff> cutoff,
     SortedSet<ProjectName> undatedProjects) {
-  public static final ResolvedBuildRequirements NONE =
-      new ResolvedBuildRequirements(List.of(), List.of(), Optional.empty(), new TreeSet<>());
+  public static final ResolvedBuildRequirements NONE = of(List.of());
 
   public ResolvedBuildRequirements {
     pins = pins.stream().sorted(Comparator.comparing(PinnedBuildRequirement::name)).toList();

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -292,8 +291,7 @@ public record WheelWithBuildRecord(
 
   private RequirementLine unhashedRequirement(Path recordFile) {
     RequirementTarget target = new RequirementTarget.Named(Requirement.parse(release().toString()));
-    return new RequirementLine(
-        new LineLocation(recordFile.toString(), 0), target, List.of(), Map.of());
+    return new RequirementLine(new LineLocation(recordFile.toString(), 0), target);
   }
 
   private DistributionFile recordedSdist() {
