@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -83,13 +84,18 @@ public record RootfsDirectory(Path folder, Digest digest) {
   /// Resolves a path in the rootfs to a host path, following symlinks as in a chroot. The result
   /// need not exist, and never escapes `folder`.
   public Path resolve(String path) {
+    return resolve(folder, path, _ -> {});
+  }
+
+  /// Resolves `path` as if `root` were `/`, and passes each symlink on the way to `onSymlink`.
+  static Path resolve(Path root, String path, Consumer<Path> onSymlink) {
     Deque<String> pendingSegments = new ArrayDeque<>(splitPath(path));
-    Path current = folder;
+    Path current = root;
     int symlinkCount = 0;
     while (!pendingSegments.isEmpty()) {
       String segment = pendingSegments.pop();
       if (segment.equals("..")) {
-        current = current.equals(folder) ? folder : Objects.requireNonNull(current.getParent());
+        current = current.equals(root) ? root : Objects.requireNonNull(current.getParent());
         continue;
       }
       Path next = current.resolve(segment);
@@ -99,11 +105,12 @@ public record RootfsDirectory(Path folder, Digest digest) {
       }
       if (++symlinkCount > MAX_SYMLINKS) {
         // Report a symlink loop by returning a path that does not exist.
-        return folder.resolve(".too-many-links");
+        return root.resolve(".too-many-links");
       }
+      onSymlink.accept(next);
       String target = readSymlink(next);
       splitPath(target).reversed().forEach(pendingSegments::push);
-      current = target.startsWith("/") ? folder : current;
+      current = target.startsWith("/") ? root : current;
     }
     return current;
   }

@@ -8,9 +8,11 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,10 +75,13 @@ record SandboxSystemMounts(
   /// @param prefixes installations of Python or compilers to mount as well, such as `/opt/python`.
   ///   If such a path contains symlinks, they are recreated in the sandbox.
   static SandboxSystemMounts forHost(List<Path> prefixes) {
-    List<SymlinkChain> chains = prefixes.stream().distinct().map(SymlinkChain::resolve).toList();
+    List<Path> links = new ArrayList<>();
+    Set<Path> realPrefixes = new LinkedHashSet<>();
+    for (Path prefix : prefixes) {
+      realPrefixes.add(RootfsDirectory.resolve(Path.of("/"), prefix.toString(), links::add));
+    }
     Stream<Path> prefixEntries =
-        chains.stream()
-            .map(SymlinkChain::realPath)
+        realPrefixes.stream()
             .filter(Files::isDirectory)
             .flatMap(prefix ->
                 PREFIX_GLOBS.entrySet().stream()
@@ -89,13 +94,12 @@ record SandboxSystemMounts(
             bindAtSamePaths(Stream.concat(listMatching(ETC, TOOLCHAIN_CONFIG_GLOB), prefixEntries)),
             bindAtSamePaths(listMatching(ETC, NETWORK_CONFIG_GLOB)),
             Optional.empty())
-        .withSymlinks(chains);
+        .withSymlinks(links);
   }
 
-  private SandboxSystemMounts withSymlinks(List<SymlinkChain> chains) {
+  private SandboxSystemMounts withSymlinks(List<Path> links) {
     Map<String, String> mergedSymlinks = new TreeMap<>(symlinks);
-    chains.stream()
-        .flatMap(chain -> chain.links().stream())
+    links.stream()
         .filter(link -> !link.equals(Path.of("/tmp"))) // The sandbox has its own /tmp.
         .filter(link -> binds.stream().noneMatch(bind -> link.startsWith(bind.target())))
         .forEach(link -> mergedSymlinks.put(link.toString(), RootfsDirectory.readSymlink(link)));
