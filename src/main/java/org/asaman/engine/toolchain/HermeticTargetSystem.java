@@ -167,11 +167,6 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
-  public boolean usesParallelCython() {
-    return rules().usesParallelCompilers();
-  }
-
-  @Override
   public boolean bundlesLibraries() {
     return true;
   }

@@ -255,7 +255,7 @@ public sealed interface TargetSystem
   /// Returns true if Cython runs in parallel too. That can change its C code, so it needs a lock
   /// that pins the build rules.
   default boolean usesParallelCython() {
-    return false;
+    return rules().usesParallelCompilers();
   }
 
   /// Returns true if builds link against shared libraries that users will not have. These libraries
