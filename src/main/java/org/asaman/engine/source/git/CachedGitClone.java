@@ -171,7 +171,7 @@ public final class CachedGitClone implements AutoCloseable {
 
   /// Returns a lazily loaded view of the commit's files, which is valid until this clone is closed.
   public GitCommitTree openTree(GitCommit commit, Optional<String> tag) {
-    return new LazyGitCommitTree(this, commit, tag);
+    return new GitCommitTree(this, commit, tag);
   }
 
   /// Returns the entries of a git tree object by name. Each entry's path is just its file name.

@@ -46,14 +46,14 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
   ///
   /// @param tags the tags to create on the commit
   public void write(List<String> tags) throws IOException {
-    LazyGitCommitTree files = new LazyGitCommitTree(repository, commit, Optional.empty());
+    GitCommitTree files = new GitCommitTree(repository, commit, Optional.empty());
     writeAvailable(files, tags);
     requireSubmodules(files);
   }
 
   /// Writes a shallow checkout: the commit's files and the given tags, without earlier commits.
   /// Skips unavailable submodules instead of failing.
-  void writeAvailable(LazyGitCommitTree files, List<String> tags) throws IOException {
+  void writeAvailable(GitCommitTree files, List<String> tags) throws IOException {
     writeFiles(files);
     writeHistory(
         Set.of(commit.id()),
@@ -66,7 +66,7 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
   /// @param hiddenTagCount how many tags to omit, starting with those nearest to the commit. This
   ///   recreates the repository as it was before they were added
   public void writeWithHistory(int hiddenTagCount) throws IOException {
-    LazyGitCommitTree files = new LazyGitCommitTree(repository, commit, Optional.empty());
+    GitCommitTree files = new GitCommitTree(repository, commit, Optional.empty());
     writeFiles(files);
     requireSubmodules(files);
     Map<String, Integer> distances = new HashMap<>();
@@ -91,7 +91,7 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
     writeHistory(distances.keySet(), tags);
   }
 
-  private void requireSubmodules(LazyGitCommitTree files) {
+  private void requireSubmodules(GitCommitTree files) {
     for (GitCommitTree.Submodule submodule : files.visitedSubmodules()) {
       if (submodule.unavailableReason().isPresent()) {
         throw repository.contentError(
@@ -104,7 +104,7 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
     }
   }
 
-  private void writeFiles(LazyGitCommitTree files) throws IOException {
+  private void writeFiles(GitCommitTree files) throws IOException {
     files.export(target);
     writeGitFolder();
     for (GitCommitTree.Submodule submodule : files.visitedSubmodules()) {

@@ -23,13 +23,13 @@ import org.asaman.formats.problem.AsamanException;
 final class GitCommitExporter {
   private static final int BATCH_SIZE = 10_000;
   private static final int DISK_BLOCK_BYTES = 4096;
-  private final LazyGitCommitTree tree;
+  private final GitCommitTree tree;
   private final Path target;
   private final long maxBytes;
   private final List<Entry> batch = new ArrayList<>();
   private long bytesWritten;
 
-  GitCommitExporter(LazyGitCommitTree tree, Path target, long maxBytes) {
+  GitCommitExporter(GitCommitTree tree, Path target, long maxBytes) {
     this.tree = tree;
 
     this.target = target;
