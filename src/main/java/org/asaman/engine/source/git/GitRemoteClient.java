@@ -214,7 +214,7 @@ final class GitRemoteClient {
   ///
   /// @throws MachineSetupException if rate limiting persists, or the server rejects the token
   String execute(GitRunner git, String input, String... arguments) {
-    sharedState.outages.throwIfUnreachable(effectiveUrl());
+    sharedState.throwIfUnreachable(effectiveUrl());
     try (HostWait wait =
         HostWait.begin(isLocal() ? "git" : serverUrl().replaceAll(".*[@/](?=[^/]+/?$)|/", ""))) {
       return executeWithRetries(withRemoteEnvironment(git), wait, input, arguments);
@@ -262,7 +262,7 @@ final class GitRemoteClient {
     if (isLocal()) {
       return false;
     }
-    if (sharedState.outages.findError(serverUrl()).isPresent()) {
+    if (sharedState.outages.containsKey(serverUrl())) {
       return true;
     }
     String root = effectiveUrl().replaceFirst("(://[^/]*/|:(?!//)).*", "$1");
@@ -278,7 +278,7 @@ final class GitRemoteClient {
             .map(GitServerResponse::new);
     // After any other failure, keep asking for each repository. Some servers forbid unknown names.
     if (response.filter(found -> !isHttp() || !found.isUnanswered()).isEmpty()) {
-      sharedState.outages.markDown(
+      sharedState.outages.putIfAbsent(
           serverUrl(), response.map(_ -> noAnswerError()).orElseGet(this::timeoutError));
     }
     return response
@@ -366,7 +366,7 @@ final class GitRemoteClient {
   /// this repository fail at once, and those for its server if that is down.
   private AsamanException markUnreachable(AsamanException error) {
     if (failsFast()) {
-      sharedState.outages.markDown(effectiveUrl(), error);
+      sharedState.outages.putIfAbsent(effectiveUrl(), error);
       boolean _ = isServerDown();
     }
     return GitRemote.asUnansweredError(error);
@@ -490,7 +490,7 @@ final class GitRemoteClient {
     // replaces GitHub with a mirror, the token is for the mirror and must not reach api.github.com.
     if (!onGitHub
         || !repositoryMatcher.find()
-        || sharedState.outages.findError(apiUrl).isPresent()
+        || sharedState.outages.containsKey(apiUrl)
         || !apiUrl.startsWith(serverUrl().equals(GITHUB_URL) ? GITHUB_API_URL : serverUrl())) {
       return Optional.empty();
     }
@@ -527,7 +527,7 @@ final class GitRemoteClient {
               new GitHubRepository(isPrivate, json.path("full_name").stringValueOpt()));
     } catch (AsamanException e) {
       if (failsFast()) {
-        sharedState.outages.markDown(apiUrl, e);
+        sharedState.outages.putIfAbsent(apiUrl, e);
       }
       return Optional.empty();
     } catch (JacksonException _) {

@@ -5,13 +5,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.asaman.formats.problem.AsamanException;
 
 /// In-memory state about git servers and repositories, shared by all threads of one run: tokens,
 /// rate limits, outages and cached refs.
 final class SharedGitClientState {
   final GitHostTokens tokens;
   final GitRetryPolicy retryPolicy;
-  final GitOutageTracker outages = new GitOutageTracker();
+
+  /// The error that made a server or a repository count as unreachable, by its URL after the user's
+  /// `insteadOf` rules. No later request of this run waits for it again.
+  final Map<String, AsamanException> outages = new ConcurrentHashMap<>();
 
   /// The URLs of repositories that are confirmed to be readable without credentials.
   final Set<String> publicRepositories = ConcurrentHashMap.newKeySet();
@@ -25,6 +29,15 @@ final class SharedGitClientState {
   SharedGitClientState(GitHostTokens tokens, GitRetryPolicy retryPolicy) {
     this.tokens = tokens;
     this.retryPolicy = retryPolicy;
+  }
+
+  /// Throws if the repository at `url` or its server has been unreachable.
+  void throwIfUnreachable(String url) {
+    AsamanException error =
+        outages.get(outages.containsKey(url) ? url : GitRemote.toServerUrl(url));
+    if (error != null) {
+      throw GitRemote.asUnansweredError(error);
+    }
   }
 
   GitRateLimiter rateLimiter(String server) {

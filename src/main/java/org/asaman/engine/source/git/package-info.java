@@ -6,8 +6,8 @@
 /// Start at [GitCloneCache] for remote repositories, and at [LocalGitRevision] for the user's own.
 ///
 /// [GitRetryPolicy] says how long to wait for a server. To fail fast, [GitResponseTimeout] times
-/// each request, and [GitOutageTracker] tracks what is down. A git that is killed or fills the disk
-/// aborts the run in [GitRunner], so that no caller takes it for an outage.
+/// each request, and [SharedGitClientState] tracks what is down. A git that is killed or fills the
+/// disk aborts the run in [GitRunner], so that no caller takes it for an outage.
 ///
 /// In a run with `--bundle`, [GitObjectImporter] fills the clones from the bundle.
 package org.asaman.engine.source.git;
