@@ -33,7 +33,6 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 ///
 /// - Folders and editables outside the user's workspace. They cannot be built reproducibly.
 /// - VCS URLs, except Git URLs with a full commit hash.
-/// - Archive URLs with `#subdirectory=`.
 /// - `-r` or `-c` with an HTTP URL, whose content can change.
 /// - Network shares, as [NetworkShares] decides.
 /// - Hashes of the wrong length, and weak URL hashes such as `#md5=`.
