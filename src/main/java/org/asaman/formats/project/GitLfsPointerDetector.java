@@ -3,7 +3,6 @@ package org.asaman.formats.project;
 import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Problem;
 
 /// Detects Git LFS pointers: the small placeholder files that git checks out when LFS is not
 /// installed.
@@ -19,15 +18,11 @@ public final class GitLfsPointerDetector {
   /// Throws if the file is a Git LFS pointer instead of a wheel.
   public static void rejectPointer(Path file) {
     if (isPointer(file)) {
-      throw new AsamanException(problem(file));
+      throw AsamanException.badFile(
+          file,
+          "the file is a Git LFS pointer, not the wheel itself",
+          Hint.command("to download the wheel, run", "git", "lfs", "pull"),
+          Hint.of("in GitHub Actions, set `lfs: true` for actions/checkout"));
     }
-  }
-
-  public static Problem problem(Path file) {
-    return new Problem.BadFile(
-        file.toString(),
-        "the file is a Git LFS pointer, not the wheel itself",
-        Hint.command("to download the wheel, run", "git", "lfs", "pull"),
-        Hint.of("in GitHub Actions, set `lfs: true` for actions/checkout"));
   }
 }

@@ -91,7 +91,7 @@ public record SourceFetcher(
                     files().fetchByHash(lockedSdist.get(), hashes, name),
                     lockedSdist.get())
                 : fetchFromIndex(
-                    release.name(), VersionSpecifierSet.parse("==" + release.version()), hashes);
+                    release.name(), VersionSpecifierSet.pinnedTo(release.version()), hashes);
         yield readPackage(
             Kind.ARCHIVE, file, name, Optional.of(release.version()), config, Optional.empty());
       }

@@ -19,17 +19,13 @@ public final class GitBlobId {
   private GitBlobId() {}
 
   /// Returns true if `content` hashes to the blob id `id`, which may be SHA-1 or SHA-256.
-  public static boolean matches(String id, long size, InputStream content) throws IOException {
-    return id.equals(compute(id, size, content));
-  }
-
   public static boolean matches(String id, byte[] content) throws IOException {
-    return matches(id, content.length, new ByteArrayInputStream(content));
+    return id.equals(compute(id, content.length, new ByteArrayInputStream(content)));
   }
 
   public static boolean matches(String id, Path file) throws IOException {
     try (InputStream content = Files.newInputStream(file)) {
-      return matches(id, Files.size(file), content);
+      return id.equals(compute(id, Files.size(file), content));
     }
   }
 

@@ -102,10 +102,4 @@ public final class GitObjectImporter implements ArchiveMemberSink {
     }
     return clone;
   }
-
-  @Override
-  public void symlink(String path, String target) {}
-
-  @Override
-  public void hardLink(String path, String target) {}
 }

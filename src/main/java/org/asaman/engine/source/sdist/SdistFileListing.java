@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -17,9 +16,8 @@ import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 
-/// Lists the files and symlinks in an sdist archive. Paths are relative to the archive's top-level
-/// folder.
-public record SdistFileListing(SortedMap<String, Member> files, Set<String> symlinks) {
+/// Lists the files in an sdist archive. Paths are relative to the archive's top-level folder.
+public record SdistFileListing(SortedMap<String, Member> files) {
   /// The content hash and tar header fields of one file.
   ///
   /// @param mode the permission bits; empty for a zip archive
@@ -31,7 +29,7 @@ public record SdistFileListing(SortedMap<String, Member> files, Set<String> syml
   public static SdistFileListing read(String fileName, Digest content, DiskCacheStore store) {
     MemberCollector members = new MemberCollector();
     SdistReader.visitMembers(members, fileName, content, store);
-    return new SdistFileListing(members.files, members.symlinks);
+    return new SdistFileListing(members.files);
   }
 
   /// Returns the SHA-256 of each file.
@@ -47,7 +45,6 @@ public record SdistFileListing(SortedMap<String, Member> files, Set<String> syml
   private static final class MemberCollector implements ArchiveMemberSink {
     private final SortedMap<String, Member> files = new TreeMap<>();
     private final SortedMap<String, TarMemberMetadata> headers = new TreeMap<>();
-    private final Set<String> symlinks = new TreeSet<>();
 
     @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
@@ -58,11 +55,6 @@ public record SdistFileListing(SortedMap<String, Member> files, Set<String> syml
               Digest.copyAndHash(content, OutputStream.nullOutputStream()).hash(),
               header.map(metadata -> (int) (metadata.mode() & 0777)),
               header.flatMap(TarMemberMetadata::modifiedTime).map(Instant::getEpochSecond)));
-    }
-
-    @Override
-    public void symlink(String path, String target) {
-      symlinks.add(path.substring(path.indexOf('/') + 1));
     }
 
     @Override

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
@@ -29,8 +28,7 @@ public record WheelAndSdistBuilder(
     ToolSelection.Resolved buildDependencies,
     PublishedWheelRebuilder rebuilder,
     Optional<RebuildRecipe> recipe) {
-  private static final SdistFileListing EMPTY_LISTING =
-      new SdistFileListing(new TreeMap<>(), Set.of());
+  private static final SdistFileListing EMPTY_LISTING = new SdistFileListing(new TreeMap<>());
 
   /// Creates a builder with default options and the build dependency versions that were current one
   /// day after the commit. Takes nothing from the untrusted release.

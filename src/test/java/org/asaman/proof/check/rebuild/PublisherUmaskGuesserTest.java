@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.archive.ZipMember;
@@ -50,6 +49,6 @@ final class PublisherUmaskGuesserTest {
         });
     return new PublisherUmaskGuesser(
         new WheelArchiveProperties(Optional.empty(), Optional.empty(), wheelFiles),
-        new SdistFileListing(sdistMembers, Set.of()));
+        new SdistFileListing(sdistMembers));
   }
 }
