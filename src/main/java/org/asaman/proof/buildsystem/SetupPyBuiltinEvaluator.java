@@ -511,11 +511,11 @@ record SetupPyBuiltinEvaluator(ProjectFileReader projectFiles, SetupPyStaticEval
         .filter(_ -> excludePatterns.isFullyKnown() && includePatterns.isFullyKnown())
         .map(root ->
             createList(
-                SetuptoolsPackageDiscovery.evaluateFindPackages(
-                    projectFiles,
-                    root,
-                    includeNamespaces,
-                    includePatterns.certainItems(),
-                    excludePatterns.certainItems())));
+                new SetuptoolsPackageDiscovery(projectFiles)
+                    .evaluateFindPackages(
+                        root,
+                        includeNamespaces,
+                        includePatterns.certainItems(),
+                        excludePatterns.certainItems())));
   }
 }

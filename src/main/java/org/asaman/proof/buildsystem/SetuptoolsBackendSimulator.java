@@ -30,8 +30,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   @Override
   public DeclaredProjectMetadata simulate(BuildSimulationContext context) {
     context.buildScripts().addEntryScript("setup.py");
-    SetuptoolsProjectOptions options =
-        new SetuptoolsProjectOptions(context.projectFiles(), context.pyproject());
+    SetuptoolsProjectOptions options = new SetuptoolsProjectOptions(context);
     SetupPyArgumentFlattener flattener = new SetupPyArgumentFlattener(context.projectFiles());
     PartiallyKnownList<String> commands =
         flattener.flatMapEntries(
@@ -83,8 +82,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
 
   @Override
   public List<Hint> hintsToExclude(BuildSimulationContext context, UnwantedFolder folder) {
-    SetuptoolsProjectOptions options =
-        new SetuptoolsProjectOptions(context.projectFiles(), context.pyproject());
+    SetuptoolsProjectOptions options = new SetuptoolsProjectOptions(context);
     boolean hasVcsPlugin = new SetuptoolsFileSelector(context, options, false).hasVcsPlugin();
     List<String> defaultFiles = hasVcsPlugin ? folder.exportedFiles(context) : List.of();
     SetuptoolsManifestEvaluator manifest = new SetuptoolsManifestEvaluator(context.projectFiles());
@@ -105,18 +103,16 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
   static Optional<Hint> hintToDeclarePackages(
       BuildSimulationContext context, UnwantedFolder folder) {
     ProjectFileReader projectFiles = context.projectFiles();
-    SetuptoolsProjectOptions options =
-        new SetuptoolsProjectOptions(projectFiles, context.pyproject());
+    SetuptoolsProjectOptions options = new SetuptoolsProjectOptions(context);
     if (options.mayHaveUnknownArguments()
         || options.hasOption("package_dir")
         || !new SetuptoolsFileSelector(context, options, false).discoversAutomatically()
         || projectFiles.hasDirectory("src")) {
       return Optional.empty();
     }
+    SetuptoolsPackageDiscovery discovery = new SetuptoolsPackageDiscovery(projectFiles);
     List<String> packages =
-        SetuptoolsPackageDiscovery.discoverAutomatically(projectFiles, new HashMap<>())
-            .packages()
-            .stream()
+        discovery.discoverAutomatically(new HashMap<>()).packages().stream()
             .filter(name -> !name.contains("."))
             .toList();
     if (!packages.contains(folder.path())) {
@@ -127,7 +123,7 @@ final class SetuptoolsBackendSimulator implements BuildBackendSimulator {
             .filter(name -> !name.equals(folder.path()))
             .flatMap(name -> Stream.of(name, name + ".*"))
             .toList();
-    List<String> modules = SetuptoolsPackageDiscovery.findFlatLayoutModules(projectFiles);
+    List<String> modules = discovery.findFlatLayoutModules();
     if (!context.pyproject().has("project")) {
       // setuptools reads its table in `pyproject.toml` only together with `[project]`.
       return Optional.of(

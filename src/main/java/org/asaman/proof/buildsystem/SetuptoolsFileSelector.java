@@ -62,7 +62,7 @@ final class SetuptoolsFileSelector {
     PartiallyKnownList<String> modules = readListOption("py_modules");
     if (discoversAutomatically()) {
       SetuptoolsPackageDiscovery.DiscoveryResult discoveryResult =
-          SetuptoolsPackageDiscovery.discoverAutomatically(projectFiles, packageDirs);
+          new SetuptoolsPackageDiscovery(projectFiles).discoverAutomatically(packageDirs);
       packageNames = PartiallyKnownList.of(discoveryResult.packages());
       modules = PartiallyKnownList.of(discoveryResult.modules());
     }

@@ -12,7 +12,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 
 /// Emulates setuptools' package discovery: `find_packages()` and the automatic detection of src and
 /// flat layouts.
-final class SetuptoolsPackageDiscovery {
+record SetuptoolsPackageDiscovery(ProjectFileReader projectFiles) {
   private static final List<String> FLAT_LAYOUT_EXCLUDED_PACKAGES =
       Stream.of(
               "ci bin debian doc docs documentation manpages news newsfragments changelog test tests unit_test unit_tests example examples scripts tools util utils python build dist venv env requirements tasks fabfile site_scons benchmark benchmarks exercise exercises htmlcov [._]*"
@@ -25,22 +25,18 @@ final class SetuptoolsPackageDiscovery {
               .split(" "));
   private static final String IDENTIFIER_REGEX = "(?U)[^\\W\\d]\\w*";
 
-  private SetuptoolsPackageDiscovery() {}
-
   /// The dotted names of the discovered packages and single-file modules.
   record DiscoveryResult(List<String> packages, List<String> modules) {}
 
   /// Returns the package names that setuptools' `find_packages()` would return for the given
   /// arguments.
-  static List<SetupPyExpressionValue> evaluateFindPackages(
-      ProjectFileReader projectFiles,
+  List<SetupPyExpressionValue> evaluateFindPackages(
       String root,
       boolean includeNamespaces,
       List<String> includePatterns,
       List<String> excludePatterns) {
     Set<String> names =
-        new TreeSet<>(
-            findPackages(projectFiles, root, includeNamespaces, includePatterns, excludePatterns));
+        new TreeSet<>(findPackages(root, includeNamespaces, includePatterns, excludePatterns));
     // An sdist lacks the `__init__.py` of an excluded package, so a build from the sdist does not
     // find that package's subpackages. A build from the repository does. Mark such subpackages as
     // possibly absent.
@@ -49,7 +45,7 @@ final class SetuptoolsPackageDiscovery {
             ? List.of()
             : excludePatterns.stream().filter(name -> name.matches("[\\w.]+")).toList();
     for (String excludedPackage : excludedPackages) {
-      findAllPackages(projectFiles, root + "/" + excludedPackage.replace('.', '/'), false).stream()
+      findAllPackages(root + "/" + excludedPackage.replace('.', '/'), false).stream()
           .map(subpackage -> excludedPackage + "." + subpackage)
           .filter(name ->
               projectFiles.matchesAny(includePatterns, name)
@@ -66,8 +62,7 @@ final class SetuptoolsPackageDiscovery {
         .toList();
   }
 
-  static List<String> findPackages(
-      ProjectFileReader projectFiles,
+  private List<String> findPackages(
       String root,
       boolean includeNamespaces,
       List<String> includePatterns,
@@ -92,20 +87,18 @@ final class SetuptoolsPackageDiscovery {
     return packages;
   }
 
-  private static List<String> findAllPackages(
-      ProjectFileReader projectFiles, String root, boolean includeNamespaces) {
-    return findPackages(projectFiles, root, includeNamespaces, List.of("*"), List.of());
+  private List<String> findAllPackages(String root, boolean includeNamespaces) {
+    return findPackages(root, includeNamespaces, List.of("*"), List.of());
   }
 
   /// Emulates setuptools' automatic discovery of packages and modules. If a src layout is detected,
   /// adds `src` to `packageDirs`.
-  static DiscoveryResult discoverAutomatically(
-      ProjectFileReader projectFiles, Map<String, String> packageDirs) {
+  DiscoveryResult discoverAutomatically(Map<String, String> packageDirs) {
     List<String> explicitPackages = new ArrayList<>();
     packageDirs.forEach((name, directory) -> {
       if (!name.isEmpty()) {
         explicitPackages.add(name);
-        findAllPackages(projectFiles, directory, true)
+        findAllPackages(directory, true)
             .forEach(subpackage -> explicitPackages.add(name + "." + subpackage));
       }
     });
@@ -116,26 +109,23 @@ final class SetuptoolsPackageDiscovery {
     if (projectFiles.hasDirectory(sourceRoot)) {
       packageDirs.put("", sourceRoot);
       return new DiscoveryResult(
-          findAllPackages(projectFiles, sourceRoot, true),
-          findModules(projectFiles, sourceRoot, List.of()));
+          findAllPackages(sourceRoot, true), findModules(sourceRoot, List.of()));
     }
     List<String> flatLayoutPackages =
-        findPackages(projectFiles, "", true, List.of("*"), FLAT_LAYOUT_EXCLUDED_PACKAGES).stream()
+        findPackages("", true, List.of("*"), FLAT_LAYOUT_EXCLUDED_PACKAGES).stream()
             .filter(name ->
                 Stream.of(name.replaceFirst("^(\\w+)-stubs", "$1").split("\\."))
                     .allMatch(part -> part.matches(IDENTIFIER_REGEX)))
             .toList();
     return new DiscoveryResult(
-        flatLayoutPackages,
-        flatLayoutPackages.isEmpty() ? findFlatLayoutModules(projectFiles) : List.of());
+        flatLayoutPackages, flatLayoutPackages.isEmpty() ? findFlatLayoutModules() : List.of());
   }
 
-  static List<String> findFlatLayoutModules(ProjectFileReader projectFiles) {
-    return findModules(projectFiles, "", FLAT_LAYOUT_EXCLUDED_MODULES);
+  List<String> findFlatLayoutModules() {
+    return findModules("", FLAT_LAYOUT_EXCLUDED_MODULES);
   }
 
-  private static List<String> findModules(
-      ProjectFileReader projectFiles, String root, List<String> excludePatterns) {
+  private List<String> findModules(String root, List<String> excludePatterns) {
     return projectFiles.globFiles(root + "/*.py", false).stream()
         .map(path -> ArchiveMemberPaths.fileName(path).replaceFirst("\\.py$", ""))
         .filter(name ->

@@ -31,8 +31,9 @@ final class SetuptoolsProjectOptions {
   /// "src"}` for packages found in `src`.
   final Map<String, String> discoveredPackageDirs = new HashMap<>();
 
-  SetuptoolsProjectOptions(ProjectFileReader projectFiles, TomlTableReader pyproject) {
-    this.projectFiles = projectFiles;
+  SetuptoolsProjectOptions(BuildSimulationContext context) {
+    TomlTableReader pyproject = context.pyproject();
+    projectFiles = context.projectFiles();
     setupCfg = IniFile.parse(projectFiles.readText("setup.cfg")).orElse(IniFile.EMPTY);
     setupPyAst = PythonParser.parse(projectFiles.readText("setup.py"));
     setupArguments =
@@ -263,12 +264,12 @@ final class SetuptoolsProjectOptions {
     List<SetupPyExpressionValue> allPackages = new ArrayList<>();
     for (String root : roots.isEmpty() ? List.of("") : roots) {
       List<SetupPyExpressionValue> packagesInRoot =
-          SetuptoolsPackageDiscovery.evaluateFindPackages(
-              projectFiles,
-              root,
-              includeNamespaces,
-              includePatterns.isEmpty() ? List.of("*") : includePatterns,
-              excludePatterns);
+          new SetuptoolsPackageDiscovery(projectFiles)
+              .evaluateFindPackages(
+                  root,
+                  includeNamespaces,
+                  includePatterns.isEmpty() ? List.of("*") : includePatterns,
+                  excludePatterns);
       allPackages.addAll(packagesInRoot);
       if (roots.size() > 1) {
         packagesInRoot.stream()
