@@ -2,7 +2,6 @@ package org.asaman.formats.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.Map;
 import org.asaman.formats.digest.Digest;
@@ -31,7 +30,7 @@ final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
     if (firstMode == null) {
       return true;
     }
-    Digest duplicateDigest = digest(content);
+    Digest duplicateDigest = Digest.ofStream(content);
     requireEqual(
         path,
         firstMode == mode
@@ -48,11 +47,7 @@ final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
     Digest duplicateDigest = duplicateDigests.get(path);
-    requireEqual(path, duplicateDigest == null || duplicateDigest.equals(digest(content)));
-  }
-
-  private static Digest digest(InputStream content) throws IOException {
-    return Digest.copyAndHash(content, OutputStream.nullOutputStream());
+    requireEqual(path, duplicateDigest == null || duplicateDigest.equals(Digest.ofStream(content)));
   }
 
   private void requireEqual(String path, boolean equal) {

@@ -64,6 +64,11 @@ public record Digest(String hash, long size) {
     return of(sha256, size);
   }
 
+  /// Reads `in` to its end, and leaves it open.
+  public static Digest ofStream(InputStream in) throws IOException {
+    return copyAndHash(in, OutputStream.nullOutputStream());
+  }
+
   /// Copies `in` to `out`, and returns the digest of the copied bytes.
   public static Digest copyAndHash(InputStream in, OutputStream out) throws IOException {
     MessageDigest sha256 = newSha256();

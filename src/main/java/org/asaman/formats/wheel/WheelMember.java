@@ -3,7 +3,6 @@ package org.asaman.formats.wheel;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
@@ -17,10 +16,7 @@ public record WheelMember(ZipMember entry, Digest digest, boolean isElf) {
   public static WheelMember read(ZipMember entry, InputStream content) throws IOException {
     byte[] header = content.readNBytes(4);
     InputStream whole = new SequenceInputStream(new ByteArrayInputStream(header), content);
-    return new WheelMember(
-        entry,
-        Digest.copyAndHash(whole, OutputStream.nullOutputStream()),
-        MachineCode.isElf(header));
+    return new WheelMember(entry, Digest.ofStream(whole), MachineCode.isElf(header));
   }
 
   public String path() {

@@ -158,8 +158,7 @@ public final class AuditEvidenceArchiveWriter {
       StringBuilder checksums = new StringBuilder();
       for (var member : members.entrySet()) {
         try (InputStream in = member.getValue().open()) {
-          String hash = Digest.copyAndHash(in, java.io.OutputStream.nullOutputStream()).hash();
-          checksums.append(hash + "  " + member.getKey() + "\n");
+          checksums.append(Digest.ofStream(in).hash() + "  " + member.getKey() + "\n");
         }
       }
       addTextFile("SHA256SUMS", checksums.toString());

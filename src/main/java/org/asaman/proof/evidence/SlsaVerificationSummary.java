@@ -2,7 +2,6 @@ package org.asaman.proof.evidence;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.sbom.SbomComponent;
@@ -57,7 +56,7 @@ final class SlsaVerificationSummary {
     }
     predicate.put("verificationResult", "PASSED");
     ArrayNode levels = predicate.putArray("verifiedLevels");
-    result.ifPresent(level -> levels.add("ASAMAN_" + level.name().toUpperCase(Locale.ROOT)));
+    result.ifPresent(level -> levels.add("ASAMAN_" + level.name()));
     if (statements.size() > 1) {
       levels.add(REPRODUCED_LEVEL);
     }

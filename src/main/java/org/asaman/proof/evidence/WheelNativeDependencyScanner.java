@@ -1,8 +1,6 @@
 package org.asaman.proof.evidence;
 
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,6 +53,9 @@ final class WheelNativeDependencyScanner {
   /// as `libssl`.
   private final Map<String, List<String>> neededLibrariesByPath = new HashMap<>();
 
+  /// The libraries that the SBOM lists for the wheel before its files are scanned.
+  private final List<SbomComponent> declaredLibraries;
+
   private boolean mayContainMachineCode;
 
   /// A file in the wheel that contains a library.
@@ -98,6 +99,10 @@ final class WheelNativeDependencyScanner {
                 .withHash("SHA-256", wrap.content().hash()));
       }
     }
+    declaredLibraries =
+        components.stream()
+            .filter(component -> component.shipped() && !component.hasPurlType("cargo"))
+            .toList();
     wheel.wheel().file().ifPresent(this::scanWheelFiles);
   }
 
@@ -245,10 +250,6 @@ final class WheelNativeDependencyScanner {
   /// Scans the wheel for bundled and statically linked libraries, and adds any that the wheel's
   /// SBOM does not list.
   private void scanWheelFiles(Path file) {
-    List<SbomComponent> declaredLibraries =
-        components.stream()
-            .filter(component -> component.shipped() && !component.hasPurlType("cargo"))
-            .toList();
     try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         Optional<BuildRecord.Graft> bundledLibrary =
@@ -261,42 +262,29 @@ final class WheelNativeDependencyScanner {
         }
         if (bundledLibrary.isPresent() || BundledLibrary.fromPath(member.name()).isPresent()) {
           mayContainMachineCode = true;
-          addBundledLibrary(archive, member, bundledLibrary, declaredLibraries);
-        } else if (isElf(archive, member)) {
+          addBundledLibrary(archive, member, bundledLibrary);
+        } else if (archive.read(member, MachineCode::isElf)) {
           mayContainMachineCode = true;
           for (SbomComponent library : findStaticLibraries(readForScanning(archive, member))) {
-            addStaticLibrary(library, member, declaredLibraries);
+            addStaticLibrary(library, member);
           }
         }
       }
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
     } catch (AsamanException _) {
       // A corrupt wheel cannot be scanned, so assume that it contains machine code.
       mayContainMachineCode = true;
     }
   }
 
-  private static boolean isElf(ZipArchive archive, ZipMember member) throws IOException {
-    try (InputStream in = archive.read(member)) {
-      return MachineCode.isElf(in);
-    }
-  }
-
-  private void addStaticLibrary(
-      SbomComponent library, ZipMember file, List<SbomComponent> declared) {
-    addOccurrence(new LibraryOccurrence(library, file.name(), Optional.empty()), declared, true);
+  private void addStaticLibrary(SbomComponent library, ZipMember file) {
+    addOccurrence(new LibraryOccurrence(library, file.name(), Optional.empty()), true);
   }
 
   /// States in the SBOM that one of the wheel's files contains a library.
   ///
-  /// @param declaredLibraries the libraries that the SBOM already lists for the wheel
   /// @param mayAddComponent true to add the library if it is not listed yet, false to ignore it in
   ///   that case
-  private void addOccurrence(
-      LibraryOccurrence occurrence,
-      List<SbomComponent> declaredLibraries,
-      boolean mayAddComponent) {
+  private void addOccurrence(LibraryOccurrence occurrence, boolean mayAddComponent) {
     Optional<SbomComponent> declaredLibrary =
         declaredLibraries.stream()
             .filter(library -> mayBeSameLibrary(occurrence.library(), library))
@@ -326,10 +314,10 @@ final class WheelNativeDependencyScanner {
 
   /// Returns the member's content, or an empty array if the member exceeds
   /// [#MAX_SCANNED_FILE_BYTES].
-  private static byte[] readForScanning(ZipArchive archive, ZipMember member) throws IOException {
-    try (InputStream in = archive.read(member)) {
-      return member.size() > MAX_SCANNED_FILE_BYTES ? new byte[0] : in.readAllBytes();
-    }
+  private static byte[] readForScanning(ZipArchive archive, ZipMember member) {
+    return member.size() > MAX_SCANNED_FILE_BYTES
+        ? new byte[0]
+        : archive.read(member, InputStream::readAllBytes);
   }
 
   private List<SbomComponent> findStaticLibraries(byte[] file) {
@@ -346,19 +334,14 @@ final class WheelNativeDependencyScanner {
   /// Adds a shared library file from the wheel to the SBOM.
   ///
   /// @param libraryOrigin where the build copied the library from, if known
-  /// @param declaredLibraries the libraries that the SBOM already lists
   private void addBundledLibrary(
-      ZipArchive archive,
-      ZipMember member,
-      Optional<BuildRecord.Graft> libraryOrigin,
-      List<SbomComponent> declaredLibraries)
-      throws IOException {
+      ZipArchive archive, ZipMember member, Optional<BuildRecord.Graft> libraryOrigin) {
     byte[] content = readForScanning(archive, member);
-    neededLibrariesByPath.put(
-        member.name(),
+    List<String> neededLibraries =
         ElfSymbolAndStringComparer.findNeededLibraries(content).stream()
             .map(BundledLibrary::stemOf)
-            .toList());
+            .toList();
+    neededLibrariesByPath.put(member.name(), neededLibraries);
     // Conda components indicate a hermetic build, whose SBOM already lists all bundled libraries.
     boolean mayAddComponent =
         declaredLibraries.stream().noneMatch(component -> component.hasPurlType("conda"));
@@ -383,18 +366,15 @@ final class WheelNativeDependencyScanner {
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst())
             .orElse(SbomComponent.of(name, "", ""));
-    try (InputStream in = archive.read(member)) {
-      String sha256 = Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash();
-      addOccurrence(
-          new LibraryOccurrence(
-              library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
-          declaredLibraries,
-          mayAddComponent);
-    }
+    String sha256 = archive.read(member, Digest::ofStream).hash();
+    addOccurrence(
+        new LibraryOccurrence(
+            library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
+        mayAddComponent);
     // A library may have others linked in. Its own version text does not count, and neither does
     // that of a library that it loads, which comes from a header.
     List<String> loadedProjects =
-        neededLibrariesByPath.getOrDefault(member.name(), List.of()).stream()
+        neededLibraries.stream()
             .flatMap(needed -> KnownNativeLibrary.findByLibrary(needed).stream())
             .map(KnownNativeLibrary::name)
             .toList();
@@ -402,7 +382,7 @@ final class WheelNativeDependencyScanner {
       // zlib-ng has the version text of zlib, with its own number.
       boolean isItself = name.equals(linked.name()) || name.equals(linked.name() + "-ng");
       if (!linked.version().isEmpty() && !isItself && !loadedProjects.contains(linked.name())) {
-        addStaticLibrary(linked, member, declaredLibraries);
+        addStaticLibrary(linked, member);
       }
     }
   }

@@ -1,7 +1,5 @@
 package org.asaman.proof.compare.diff;
 
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.format.DateTimeFormatter;
@@ -49,7 +47,7 @@ final class DiffableZipArchive extends DiffableArchive {
             : entry.isSymlink()
                 ? ArchiveMemberAttributes.MemberType.LINK
                 : ArchiveMemberAttributes.MemberType.FILE,
-        hashStream(archive.read(entry)),
+        archive.read(entry, Digest::ofStream),
         entry.isExecutable(),
         entry.isSymlink()
             ? new String(
@@ -60,11 +58,6 @@ final class DiffableZipArchive extends DiffableArchive {
         "",
         describeFlags(entry),
         (entry.method() == 0 ? "stored" : "deflated") + ", " + entry.compressedSize() + " bytes");
-  }
-
-  private Digest hashStream(InputStream content) {
-    return ExceptionTranslator.read(
-        file, () -> content, in -> Digest.copyAndHash(in, OutputStream.nullOutputStream()));
   }
 
   private static String describeFlags(ZipMember entry) {
@@ -87,7 +80,8 @@ final class DiffableZipArchive extends DiffableArchive {
 
   @Override
   Digest hashStoredBytes(String path) {
-    return hashStream(archive.readCompressed(Objects.requireNonNull(entries.get(path))));
+    ZipMember entry = Objects.requireNonNull(entries.get(path));
+    return ExceptionTranslator.read(file, () -> archive.readCompressed(entry), Digest::ofStream);
   }
 
   @Override
