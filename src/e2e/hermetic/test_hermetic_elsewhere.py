@@ -50,7 +50,8 @@ def test_offline_bundle_reproduces_wheels_as_unprivileged_user_on_minimal_debian
 
 @pytest.mark.mmdebstrap
 def test_verify_checks_pure_and_prebuilt_wheels_on_system_without_compiler(project):
-    published = {"numpy": "2.6.0", "cryptography": "51.0.1", "pydantic-core": "2.50.5"}
+    # A first sync compares releases younger than two weeks with their repositories, which needs git. These releases are older.
+    published = {"numpy": "2.5.4", "cryptography": "51.0.1", "pydantic-core": "2.50.5"}
     app = project.at("shop").write({"requirements.txt": "six==1.17.0\n" + "".join(f"{name}=={pin}\n" for name, pin in published.items())})
     app.run(["asaman", "sync", "--no-install", "--no-hash", "--python=3.14", *(f"--only-binary={name}" for name in published)])
     debian_root = project.path.with_name("debian")
