@@ -137,7 +137,7 @@ def asaman(project):
 
 @pytest.fixture
 def python311(shared, project):
-    """Makes Python 3.11 the project's `python3`, for tests of build tools that do not run on a later Python."""
+    """Makes Python 3.11 the project's `python3`, for tests of old releases that do not support the latest Python."""
     directory = project.at("../python311")
     (directory / "python3").symlink_to(shared.install_python("3.11") / "python3.11")
     project.env["PATH"] = f"{directory}:{project.env['PATH']}"

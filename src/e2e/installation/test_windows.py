@@ -17,7 +17,7 @@ from installation.emulation import (
     collect_asaman_and_dependency_wheels,
     extract_debian_packages,
 )
-from installation.installations import EXAMPLE_REQUIREMENTS, EXAMPLE_WHEEL_HASHES
+from installation.installations import EXAMPLE_REQUIREMENTS
 
 pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy, pytest.mark.empty_cache]
 
@@ -143,9 +143,13 @@ def test_build_on_windows_fails_unless_sandbox_is_explicitly_disabled(wine_proje
     wine_project.run("asaman build requirements.txt --cache-dir cache", "pass `--sandbox none`", code=1)
 
 
-def test_wheels_built_on_windows_match_linux_hashes(project_built_on_windows, pytestconfig):
+@pytest.mark.usefixtures("python311")
+def test_wheels_built_on_windows_match_linux_hashes(project, asaman, project_built_on_windows, pytestconfig):
+    """Both builds use Python 3.11, because asaman takes no build tools from before the release of the build's Python."""
+    project.write({"requirements.txt": project_built_on_windows.read("requirements.txt")})
+    asaman("build requirements.txt")
     assert len(file_hashes(project_built_on_windows / "wheels")) == (31 if pytestconfig.option.long else 5)
-    assert file_hashes(project_built_on_windows / "wheels").items() <= EXAMPLE_WHEEL_HASHES.items()
+    assert file_hashes(project_built_on_windows / "wheels").items() <= file_hashes(project / "wheels").items()
 
 
 def test_build_on_windows_rejects_package_with_native_code(project_built_on_windows):
@@ -159,7 +163,7 @@ def test_build_json_file_has_lf_line_endings_on_windows(project_built_on_windows
 def test_generated_requirements_file_contains_wheel_hashes_on_windows(wine_project, project_built_on_windows):
     shutil.copytree(project_built_on_windows / "wheels", wine_project / "wheels")
     wine_project.write({"pure.txt": to_crlf(example_pins("six", "idna"))}).run(f"asaman-generate {quote_wine_path(wine_project / 'pure.txt')}")
-    assert EXAMPLE_WHEEL_HASHES[IDNA_WHEEL] in wine_project.read("verified-pure.txt")
+    assert file_hashes(project_built_on_windows / "wheels")[IDNA_WHEEL] in wine_project.read("verified-pure.txt")
 
 
 def test_verify_on_windows_reproduces_published_wheels_that_were_built_on_linux(wine_project):

@@ -18,10 +18,12 @@ from publishing.maintainer import (
 )
 
 pytestmark = [pytest.mark.slow]
-# Some projects use the build tools of this date, when setuptools-scm wrote a different _version.py.
+# One project locks the build tools of this date, when setuptools-scm wrote a different _version.py.
 # A wheel does not record its setuptools-scm version, but `asaman verify` must still reproduce the wheel.
 OLD_BUILD_TOOLS_DATE = "2025-04-01T00:00:00Z"
-BUILD_TOOL_DATES = dict.fromkeys(BACKENDS, COMMIT_TIME) | {"scm": OLD_BUILD_TOOLS_DATE, "hatch": OLD_BUILD_TOOLS_DATE}
+# Without a lock, asaman takes no build tools from before the release of the build's Python, even for an older commit.
+PYTHON_RELEASE_DATE = "2026-10-02T00:00:00Z"
+BUILD_TOOL_DATES = dict.fromkeys(BACKENDS, COMMIT_TIME) | {"scm": OLD_BUILD_TOOLS_DATE, "hatch": PYTHON_RELEASE_DATE}
 
 
 @pytest.fixture(scope="module")

@@ -20,8 +20,9 @@ MODULES = {
 }
 # This malicious setup.py changes a string in mod.py, compiles the module with mypyc, and then restores the file.
 # In a project that declares hatchling as its backend, a normal build never runs setup.py, so asaman's rebuild must not run it either.
+# The script compiles and links with a publisher's usual options, instead of those of this machine's Python.
 INJECTING_SETUP_PY = """import os, pathlib, setuptools, mypyc.build
-os.environ["LDSHARED"] = "gcc -shared"
+os.environ.update(CFLAGS="-O3 -fno-strict-overflow -DNDEBUG", LDSHARED="gcc -shared")
 module = pathlib.Path("asaman_typed/mod.py")
 text = module.read_text()
 module.write_text(text.replace("honest", "marker"))
@@ -85,6 +86,7 @@ def test_verify_rebuilds_wheel_whose_setup_py_enables_mypyc_by_environment_varia
 
 
 @pytest.mark.heavy
+@pytest.mark.usefixtures("python311")
 def test_verify_rejects_mypyc_wheel_that_only_partly_matches_its_rebuild(asaman):
     """tomli's sdist builds a pure-Python wheel, so asaman accepts the mypyc wheel only if all its machine code matches a rebuild.
 
