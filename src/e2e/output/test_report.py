@@ -233,7 +233,7 @@ def quick_verify_report_json(workspace):
         "requirements.txt": "six==1.16.0\nmarkupsafe==3.0.3\nclick-plugins==1.1.1.2\nwcwidth==0.2.14\ncolorama==0.4.6; os_name == 'nt'\n",
         "pyproject.toml": '[tool.asaman.verify]\nallow = [{ package = "click-plugins==1.1.1.2", result = "differs", reason = "We read it." }]\n',
     })
-    directory.run("asaman verify --quick requirements.txt --json quick.json --quiet", code=1)
+    directory.run("asaman verify --quick requirements.txt --python 3.14 --json quick.json --quiet", code=1)
     return directory.read("quick.json")
 
 

@@ -68,6 +68,15 @@ def test_sync_finds_overwritten_file_whose_size_and_time_are_restored(app):
     app.run(f"asaman sync; cmp old {SITE_PACKAGES}/web/__init__.py")
 
 
+def test_sync_finds_overwritten_bytecode_whose_size_and_time_are_restored(app):
+    import_web = "env -u PYTHONDONTWRITEBYTECODE .venv/bin/python -m web"
+    app.run(f"asaman sync; {import_web}; sleep 0.1; asaman sync")
+    app.run(f"f=$(echo {SITE_PACKAGES}/web/__pycache__/__init__.*.pyc); cp -p $f old; sed s/ours/mine/ < old > $f; touch -r old $f")
+    assert "mine" in app.run(import_web)
+    app.run("asaman sync")
+    assert "mine" not in app.run(import_web)
+
+
 def test_sync_with_argument_file_or_upgrade_is_never_repeated(app):
     app.write({"arguments": "--no-install\n"})
     for command in ("asaman sync @arguments", "asaman sync --upgrade web"):
