@@ -142,7 +142,7 @@ def test_first_sync_adds_missing_compiler_flags_and_retries_build(shared, projec
     code += 'int works(void) { return getpid() && iconv_open("UTF-8", "ASCII") != (iconv_t)-1; }'
     files = {"a.c": code, "out/old/__init__.py": LOAD_LIBRARY.format("__path__[0] + '/libold.so'")}
     distributions = make_shell_script_sdist("old", "cc $CPPFLAGS $CFLAGS $LDFLAGS -shared -fPIC a.c -o out/old/libold.so", files)
-    broken_files = {"broken.py": "", "broken.abi3.so": "no library"}
+    broken_files = {"broken/__init__.py": "import broken.fast\n", "broken/fast.abi3.so": "no library"}
     distributions |= make_shell_script_sdist("broken", "false", broken_files) | make_wheel("broken", "1.0", broken_files)
     project.write({"requirements.txt": "old==1.0\nbroken==1.0\n"}).at("a-folder-with-a-long-name").write(distributions)
     sync_command = "stty cols 80 rows 24; asaman sync --python 3.11 --no-hash --find-links a-folder-with-a-long-name"

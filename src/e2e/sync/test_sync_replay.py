@@ -69,7 +69,7 @@ def test_sync_finds_overwritten_file_whose_size_and_time_are_restored(app):
 
 
 def test_sync_finds_overwritten_bytecode_whose_size_and_time_are_restored(app):
-    import_web = "env -u PYTHONDONTWRITEBYTECODE .venv/bin/python -m web"
+    import_web = "env -u PYTHONDONTWRITEBYTECODE .venv/bin/python -c 'import web; print(web.ORIGIN)'"
     app.run(f"asaman sync; {import_web}; sleep 0.1; asaman sync")
     app.run(f"f=$(echo {SITE_PACKAGES}/web/__pycache__/__init__.*.pyc); cp -p $f old; sed s/ours/mine/ < old > $f; touch -r old $f")
     assert "mine" in app.run(import_web)
