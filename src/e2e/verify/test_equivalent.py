@@ -4,7 +4,7 @@ import json
 import re
 
 import pytest
-from harness.packages import pack_wheel, read_archive
+from harness.packages import make_sdist, pack_wheel, read_archive
 
 pytestmark = [pytest.mark.conda]
 NATIVE_PACKAGE_PIN = "simplejson==3.20.1"
@@ -66,3 +66,22 @@ def test_tampered_jump_instruction_is_shown_by_verify_and_diff_commands(project,
     jump_diff = re.compile(r"! jne .*\| je ")
     assert verify_native_wheel(project, "changed/*.whl --machine-code", jump_diff)["result"] == "compiled"
     asaman("diff changed/*.whl published/*.whl", jump_diff, code=1)
+
+
+@pytest.mark.heavy
+def test_verify_proves_optional_module_that_only_the_publishers_compiler_accepts(project):
+    """This machine's compiler builds a pure wheel without an error, so only the missing module calls for another compiler."""
+    setup_py = """import os, setuptools
+os.environ.update(CFLAGS="-O3", LDSHARED="gcc -shared")
+setuptools.setup(name="picky", version="1.0", ext_modules=[setuptools.Extension("picky", ["picky.c"], optional=True)])
+"""
+    picky_c = """#include <Python.h>
+#if __GNUC__ != 14 || __GNUC_MINOR__ != 2
+#error unsupported compiler
+#endif
+static PyModuleDef module = {PyModuleDef_HEAD_INIT, "picky"};
+PyMODINIT_FUNC PyInit_picky(void) { return PyModule_Create(&module); }
+"""
+    project.write(make_sdist("picky", "1.0", {"setup.py": setup_py, "picky.c": picky_c}))
+    project.run("asaman build picky-1.0.tar.gz --toolchain gcc=14.2; mv wheels/*.whl .")
+    assert verify_native_wheel(project, "picky-1.0.tar.gz *.whl --machine-code")["result"] == "equivalent"

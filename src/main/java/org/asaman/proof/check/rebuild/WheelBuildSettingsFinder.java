@@ -205,33 +205,54 @@ record WheelBuildSettingsFinder(
     return pythonVersions;
   }
 
-  /// Returns the rebuild closest to the published wheel. If building with this machine's compiler
-  /// fails and machine code verification is enabled, retries with the publisher's compiler version.
+  /// Returns the rebuild closest to the published wheel. If machine code is to be verified and this
+  /// machine's compiler produces none, searches again with the publisher's compiler version. The
+  /// machine may have no compiler, or one that is too old or too new for the package.
   private WheelRebuildAttempt searchWithCompilerFallback(WheelBuildSettingsGuesser guesser)
       throws InterruptedException {
-    try {
+    if (!checksMachineCode || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       return searchGuesses(guesser, Optional.empty());
+    }
+    WheelRebuildAttempt closest;
+    try {
+      closest = searchGuesses(guesser, Optional.empty());
     } catch (AsamanException e) {
-      // This machine may have no compiler, or one that is too old.
-      if (!checksMachineCode
-          || !(e.problem() instanceof Problem.BuildFailed)
-          || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
+      if (!(e.problem() instanceof Problem.BuildFailed)) {
         throw e;
       }
-      PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(publishedWheel());
-      resultBuilder.unstableRustRemark = compilerGuesser.describeUnstableRust();
-      CondaToolchainProvider toolchainProvider =
-          interpreters.preferredRebuilder().toolchainProvider();
-      ToolchainSpec spec =
-          compilerGuesser.guessToolchains(toolchainProvider::listVersions).stream()
-              .findFirst()
-              .orElseThrow(() -> e);
-      resultBuilder.attemptCount = 0;
-      List<RebuildCompilerSettings> settings =
-          compilerGuesser.guessSettingsForToolchain(
-              toolchainProvider.resolve(spec), guesser.pythonVersions().getFirst());
-      return searchGuesses(guesser, Optional.of(settings.getFirst()));
+      return searchWithPublisherCompiler(guesser).orElseThrow(() -> e);
     }
+    if (closest.comparison().rebuiltHasMachineCode()
+        || !publishedWheel().properties().hasMachineCode()) {
+      return closest;
+    }
+    // A package whose extension modules are optional gives a pure wheel if they do not compile.
+    try {
+      return searchWithPublisherCompiler(guesser)
+          .filter(attempt -> attempt.comparison().rebuiltHasMachineCode())
+          .orElse(closest);
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return closest;
+    }
+  }
+
+  /// Returns empty if the published wheel names no compiler that asaman can download.
+  private Optional<WheelRebuildAttempt> searchWithPublisherCompiler(
+      WheelBuildSettingsGuesser guesser) throws InterruptedException {
+    PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(publishedWheel());
+    resultBuilder.unstableRustRemark = compilerGuesser.describeUnstableRust();
+    CondaToolchainProvider toolchainProvider =
+        interpreters.preferredRebuilder().toolchainProvider();
+    List<ToolchainSpec> specs = compilerGuesser.guessToolchains(toolchainProvider::listVersions);
+    if (specs.isEmpty()) {
+      return Optional.empty();
+    }
+    resultBuilder.attemptCount = 0;
+    List<RebuildCompilerSettings> settings =
+        compilerGuesser.guessSettingsForToolchain(
+            toolchainProvider.resolve(specs.getFirst()), guesser.pythonVersions().getFirst());
+    return Optional.of(searchGuesses(guesser, Optional.of(settings.getFirst())));
   }
 
   /// Rebuilds the wheel with the compilers that the project pins, and returns the attempt closest
