@@ -5,6 +5,7 @@ import re
 
 import pytest
 from harness.packages import make_sdist, pack_wheel, read_archive
+from harness.project import free_port
 
 pytestmark = [pytest.mark.conda]
 NATIVE_PACKAGE_PIN = "simplejson==3.20.1"
@@ -84,4 +85,6 @@ PyMODINIT_FUNC PyInit_picky(void) { return PyModule_Create(&module); }
 """
     project.write(make_sdist("picky", "1.0", {"setup.py": setup_py, "picky.c": picky_c}))
     project.run("asaman build picky-1.0.tar.gz --toolchain gcc=14.2; mv wheels/*.whl .")
+    without_mirror = f"picky-1.0.tar.gz *.whl --machine-code --cache-dir empty --toolchain-mirror http://127.0.0.1:{free_port()}/"
+    assert verify_native_wheel(project, without_mirror, code=1)["result"] == "differs"
     assert verify_native_wheel(project, "picky-1.0.tar.gz *.whl --machine-code")["result"] == "equivalent"

@@ -60,8 +60,8 @@ record MachineCodeReproducer(
           MachineCodeEquivalenceReport.ONLY_X86_64_MESSAGE,
           false);
     }
-    // Use the container image's compiler, unless the build already failed with it and fell back to
-    // a downloaded compiler.
+    // Use the container image's compiler, unless it produced no machine code, so that the search
+    // has already fallen back to a downloaded compiler.
     boolean usesImageCompiler =
         initialRecipe.root().isPresent() && initialRecipe.compilation().isEmpty();
 

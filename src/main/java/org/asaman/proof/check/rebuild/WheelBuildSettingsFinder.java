@@ -32,6 +32,7 @@ import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.proof.check.rebuild.WheelBuildSettingsGuesser.BuildSettingsGuess;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.RebuildSimilarityLevel;
+import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
@@ -205,9 +206,9 @@ record WheelBuildSettingsFinder(
     return pythonVersions;
   }
 
-  /// Returns the rebuild closest to the published wheel. If machine code is to be verified and this
-  /// machine's compiler produces none, searches again with the publisher's compiler version. The
-  /// machine may have no compiler, or one that is too old or too new for the package.
+  /// Searches with this machine's compiler. If machine code is to be verified and that search
+  /// produces none, searches again with the publisher's compiler version. The machine may have no
+  /// compiler, or one that is too old or too new for the package.
   private WheelRebuildAttempt searchWithCompilerFallback(WheelBuildSettingsGuesser guesser)
       throws InterruptedException {
     if (!checksMachineCode || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
@@ -223,7 +224,8 @@ record WheelBuildSettingsFinder(
       return searchWithPublisherCompiler(guesser).orElseThrow(() -> e);
     }
     if (closest.comparison().rebuiltHasMachineCode()
-        || !publishedWheel().properties().hasMachineCode()) {
+        || !publishedWheel().properties().hasMachineCode()
+        || publishedWheel().name().isForAnyPlatform()) {
       return closest;
     }
     // A package whose extension modules are optional gives a pure wheel if they do not compile.
@@ -232,12 +234,18 @@ record WheelBuildSettingsFinder(
           .filter(attempt -> attempt.comparison().rebuiltHasMachineCode())
           .orElse(closest);
     } catch (AsamanException e) {
-      e.rethrowIfTransient();
-      return closest;
+      // An outage must not hide the differences that the first search has found.
+      return e.problem().isTransient()
+          ? new WheelRebuildAttempt(
+              closest.recipe(),
+              closest.comparison().withCause(VerificationResultCause.NO_ANSWER),
+              closest.omittedRequirements())
+          : closest;
     }
   }
 
-  /// Returns empty if the published wheel names no compiler that asaman can download.
+  /// Repeats [#searchGuesses] with the publisher's compiler version, and counts the attempts from
+  /// zero. Returns empty if the published wheel names no compiler that asaman can download.
   private Optional<WheelRebuildAttempt> searchWithPublisherCompiler(
       WheelBuildSettingsGuesser guesser) throws InterruptedException {
     PublisherCompilerGuesser compilerGuesser = PublisherCompilerGuesser.of(publishedWheel());
