@@ -94,7 +94,7 @@ final class StressCommandTest {
           environment | files["x.txt"] = os.environ.get("CI", "no")
           environment | files["x.txt"] = " ".join(sorted(set(os.environ)))
           environment | files["x.txt"] = str(sys.stdout.isatty())
-          time        | files["x.txt"] = os.popen("stat -c %Y data/a").read()
+          time        | files["x.txt"] = str(os.stat("data/a").st_mtime)
           randomness  | files["x.txt"] = tempfile.mkdtemp()
           """)
   void explainsWhyPipStyleBuildIsNotReproducible(String cause, String code) throws IOException {

@@ -118,6 +118,7 @@ record LandlockSandbox(
     if (spec.settings().clock().isPresent()) {
       variables.put("LD_PRELOAD", LibfaketimeLocator.findOnHost().orElseThrow().toString());
       variables.put("FAKETIME", spec.settings().clock().get());
+      variables.put("NO_FAKE_STAT", "1"); // Leaves the times of files alone.
     }
     try {
       Path workingDirectory = Path.of(spec.workingDirectory());

@@ -1,5 +1,7 @@
 package org.asaman.engine.execution.sandbox;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,10 +36,8 @@ record SandboxSystemInfoFaker(SandboxExecutionSettings settings) {
     files.put("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
     List<BindMount> binds = new ArrayList<>();
     if (settings.clock().isPresent()) {
-      binds.add(
-          new BindMount(
-              rootfsLibfaketime.or(LibfaketimeLocator::findOnHost).orElseThrow(),
-              LIBFAKETIME_PATH));
+      Path library = rootfsLibfaketime.or(LibfaketimeLocator::findOnHost).orElseThrow();
+      binds.add(new BindMount(copyWithRealFileTimes(library, folder), LIBFAKETIME_PATH));
       files.put("/etc/ld.so.preload", LIBFAKETIME_PATH + "\n");
       files.put("/etc/faketimerc", settings.clock().get() + "\n");
     }
@@ -52,6 +52,19 @@ record SandboxSystemInfoFaker(SandboxExecutionSettings settings) {
       binds.add(new BindMount(path, file.getKey()));
     }
     return binds;
+  }
+
+  /// Writes a copy of libfaketime that leaves the times of files alone. With shifted times, Python
+  /// would compile every module again, and a build that stores a file's time would seem to depend
+  /// on the clock.
+  ///
+  /// The library's only switch for this is the variable `NO_FAKE_STAT`, which a build could see. So
+  /// the copy tests `PATH` instead, which every build has.
+  private static Path copyWithRealFileTimes(Path library, Path folder) throws IOException {
+    String bytes = Files.readString(library, ISO_8859_1).replace("NO_FAKE_STAT", "PATH\0KE_STAT");
+    Path copy = Files.writeString(folder.resolve("libfaketime"), bytes, ISO_8859_1);
+    FilePermissions.makeWorldReadable(copy);
+    return copy;
   }
 
   /// Returns the wrapper commands to put before the sandbox's command line. If requested, `taskset`

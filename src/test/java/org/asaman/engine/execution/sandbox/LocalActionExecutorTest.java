@@ -387,7 +387,7 @@ final class LocalActionExecutorTest {
     // Faking the clock must not change the environment, except for libfaketime's own variables. The
     // Landlock sandbox also needs LD_PRELOAD to load libfaketime.
     String addedVariables =
-        kind == SandboxKind.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
+        kind == SandboxKind.LANDLOCK ? "FAKETIME|NO_FAKE_STAT|LD_PRELOAD" : "FAKETIME_SHARED";
     assertThat(
             run(kind, "/usr/bin/env | grep -Ev '" + addedVariables + "' | sort", withClock("+1d")))
         .isEqualTo(run(kind, "/usr/bin/env | sort"));
