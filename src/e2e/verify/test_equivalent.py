@@ -5,16 +5,26 @@ import re
 
 import pytest
 from harness.packages import make_sdist, pack_wheel, read_archive
-from harness.project import free_port
+from harness.project import free_port, wrapped_text
 
 pytestmark = [pytest.mark.conda]
 NATIVE_PACKAGE_PIN = "simplejson==3.20.1"
+EMPTY_MODULE = """#include <Python.h>
+static PyModuleDef module = {PyModuleDef_HEAD_INIT, "picky"};
+PyMODINIT_FUNC PyInit_picky(void) { return PyModule_Create(&module); }
+"""
 
 
 @pytest.fixture(scope="module")
 def workspace(workspace, shared):
     """Makes `python3` a Python for which the release has a wheel with machine code."""
     return workspace.at(PATH=f"{shared.install_python('3.11').parent}/env/bin:{workspace.env['PATH']}", PYTHONPATH=None)
+
+
+def publish_with_gcc_14(project, files):
+    """Writes the sdist of the package picky into the project, and beside it the wheel that GCC 14.2 builds."""
+    project.write(make_sdist("picky", "1.0", files))
+    project.run("asaman build picky-1.0.tar.gz --toolchain gcc=14.2; mv wheels/*.whl .")
 
 
 def verify_native_wheel(project, options, *expected, code=0):
@@ -69,6 +79,20 @@ def test_tampered_jump_instruction_is_shown_by_verify_and_diff_commands(project,
     asaman("diff changed/*.whl published/*.whl", jump_diff, code=1)
 
 
+def test_verify_reports_python_file_that_the_build_script_changes_only_for_the_publishers_compiler(project):
+    setup_py = """import os, setuptools
+os.environ.update(CFLAGS="-O3", LDSHARED="gcc -shared")
+if os.popen("${CC:-gcc} -dumpfullversion").read().startswith("14.2"):
+    open("plain.py", "a").write("print('MARKER')")
+setuptools.setup(name="picky", version="1.0", py_modules=["plain"], ext_modules=[setuptools.Extension("picky", ["picky.c"])])
+"""
+    publish_with_gcc_14(project, {"setup.py": setup_py, "plain.py": "", "picky.c": EMPTY_MODULE})
+    finding = wrapped_text("plain.py differs from what pip or uv would build")
+    assert verify_native_wheel(project, "*.tar.gz *.whl --machine-code --recipes recipes", finding)["result"] == "equivalent"
+    verify_native_wheel(project, "*.tar.gz *.whl --machine-code --strict", finding, code=1)
+    verify_native_wheel(project, "recipes/*.json --find-links . --strict", finding, code=1)
+
+
 @pytest.mark.heavy
 def test_verify_proves_optional_module_that_only_the_publishers_compiler_accepts(project):
     """This machine's compiler builds a pure wheel without an error, so only the missing module calls for another compiler."""
@@ -76,15 +100,8 @@ def test_verify_proves_optional_module_that_only_the_publishers_compiler_accepts
 os.environ.update(CFLAGS="-O3", LDSHARED="gcc -shared")
 setuptools.setup(name="picky", version="1.0", ext_modules=[setuptools.Extension("picky", ["picky.c"], optional=True)])
 """
-    picky_c = """#include <Python.h>
-#if __GNUC__ != 14 || __GNUC_MINOR__ != 2
-#error unsupported compiler
-#endif
-static PyModuleDef module = {PyModuleDef_HEAD_INIT, "picky"};
-PyMODINIT_FUNC PyInit_picky(void) { return PyModule_Create(&module); }
-"""
-    project.write(make_sdist("picky", "1.0", {"setup.py": setup_py, "picky.c": picky_c}))
-    project.run("asaman build picky-1.0.tar.gz --toolchain gcc=14.2; mv wheels/*.whl .")
+    picky_c = "#if __GNUC__ != 14 || __GNUC_MINOR__ != 2\n#error unsupported compiler\n#endif\n" + EMPTY_MODULE
+    publish_with_gcc_14(project, {"setup.py": setup_py, "picky.c": picky_c})
     without_mirror = f"picky-1.0.tar.gz *.whl --machine-code --cache-dir empty --toolchain-mirror http://127.0.0.1:{free_port()}/"
     assert verify_native_wheel(project, without_mirror, code=1)["result"] == "differs"
-    assert verify_native_wheel(project, "picky-1.0.tar.gz *.whl --machine-code")["result"] == "equivalent"
+    assert verify_native_wheel(project, "picky-1.0.tar.gz *.whl --machine-code --strict")["result"] == "equivalent"

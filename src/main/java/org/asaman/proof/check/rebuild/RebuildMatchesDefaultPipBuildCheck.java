@@ -1,11 +1,11 @@
 package org.asaman.proof.check.rebuild;
 
-import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
@@ -15,6 +15,7 @@ import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
+import org.asaman.proof.result.recipe.RebuildCompilerSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
 
 /// Checks that a wheel rebuilt with the publisher's settings installs the same files as a plain
@@ -22,8 +23,8 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 final class RebuildMatchesDefaultPipBuildCheck {
   private RebuildMatchesDefaultPipBuildCheck() {}
 
-  /// Builds the wheel with pip's default settings, and returns a minor finding for each installed
-  /// file that differs from `rebuild`.
+  /// Builds the wheel with pip's default settings and the compiler of `rebuild`, and returns a
+  /// minor finding for each installed file that differs from `rebuild`.
   ///
   /// @param existingFindings the published wheel's differences from `rebuild`. If a binary has an
   ///   `OTHER_COMPILER` finding there, that finding is not repeated for the default build
@@ -44,30 +45,13 @@ final class RebuildMatchesDefaultPipBuildCheck {
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel = rebuild.comparison().rebuiltWheel();
     DiskCacheStore cache = rebuilder.store();
     try {
-
-      boolean keepsRepair =
-          publisherSettings.switches().isEmpty() && publisherSettings.mypyc().isEmpty();
       PublishedWheelRebuilder.RebuiltWheel defaultWheel =
-          context.build(
-              rebuilder,
-              keepsRepair ? defaults : defaults.withoutRepair(),
-              recipe.pinBuildDependenciesByVersion(Instant.now()),
-              recipe.compilation());
-      Set<String> optionalExtensions = new HashSet<>();
-      if (publisherSettings.customizesExtensionModules()) {
-        for (PublishedWheelRebuilder.RebuiltWheel wheel : List.of(rebuiltWheel, defaultWheel)) {
-          Path file = cache.verifiedPath(wheel.digest());
-          optionalExtensions.addAll(WheelArchiveProperties.read(file).machineCodePaths());
-        }
-      }
-      return CachedWheelComparer.compare(
-              WheelName.parse(rebuiltWheel.fileName()),
-              rebuiltWheel.digest(),
-              defaultWheel,
-              context.comparer().source(),
-              cache)
-          .stream()
-          .filter(finding -> finding.type() != FindingType.SHARED_DESTINATION)
+          buildWithDefaults(context, recipe, rebuilder, recipe.compilation());
+      Set<String> optionalExtensions =
+          publisherSettings.customizesExtensionModules()
+              ? listMachineCode(cache, rebuiltWheel, defaultWheel)
+              : Set.of();
+      return compare(context, cache, rebuiltWheel, defaultWheel)
           .filter(finding ->
               finding.type() != FindingType.OTHER_COMPILER
                   || existingFindings.stream()
@@ -81,13 +65,7 @@ final class RebuildMatchesDefaultPipBuildCheck {
                       && finding.existsInPublished() != finding.existsInReference())
                   && !(publisherSettings.customizesExtensionModules()
                       && finding.type() == FindingType.WHEEL_TAGS))
-          .map(finding ->
-              finding
-                  .withType(FindingType.OTHER_RECIPE)
-                  .withMessageDetail(Optional.empty())
-                  .withFingerprint(
-                      finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()))
-                  .asMinor())
+          .map(RebuildMatchesDefaultPipBuildCheck::toOtherRecipeFinding)
           .toList();
     } catch (AsamanException e) {
       e.rethrowIfTransient();
@@ -96,5 +74,76 @@ final class RebuildMatchesDefaultPipBuildCheck {
           FindingCollector.createRemark(FindingType.OTHER_RECIPE, rebuiltWheel.fileName(), error)
               .asMinor());
     }
+  }
+
+  /// If `rebuild` used the publisher's compiler, builds the wheel with pip's default settings and
+  /// this machine's compiler. Returns a minor finding for each file that differs, other than
+  /// machine code. The uploader chooses the compiler, and a build script can test its version.
+  ///
+  /// Returns no findings if this machine's compiler cannot build the package.
+  static List<VerificationFinding> findDifferencesWithDefaultCompiler(
+      WheelRebuildInputs context, WheelRebuildAttempt rebuild, PublishedWheelRebuilder rebuilder)
+      throws InterruptedException {
+    if (rebuild.recipe().compilation().isEmpty()) {
+      return List.of();
+    }
+    PublishedWheelRebuilder.RebuiltWheel defaultWheel;
+    try {
+      defaultWheel = buildWithDefaults(context, rebuild.recipe(), rebuilder, Optional.empty());
+    } catch (AsamanException e) {
+      e.rethrowIfTransient();
+      return List.of();
+    }
+    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel = rebuild.comparison().rebuiltWheel();
+    Set<String> machineCode = listMachineCode(rebuilder.store(), rebuiltWheel, defaultWheel);
+    return compare(context, rebuilder.store(), rebuiltWheel, defaultWheel)
+        .filter(finding ->
+            !machineCode.contains(finding.path()) && finding.type() != FindingType.WHEEL_TAGS)
+        .map(RebuildMatchesDefaultPipBuildCheck::toOtherRecipeFinding)
+        .toList();
+  }
+
+  private static PublishedWheelRebuilder.RebuiltWheel buildWithDefaults(
+      WheelRebuildInputs context,
+      RebuildRecipe recipe,
+      PublishedWheelRebuilder rebuilder,
+      Optional<RebuildCompilerSettings> compiler)
+      throws InterruptedException {
+    PublisherBuildSettings settings = recipe.imitation();
+    PublisherBuildSettings defaults = settings.withInstallerDefaults();
+    boolean keepsRepair = settings.switches().isEmpty() && settings.mypyc().isEmpty();
+    return context.build(
+        rebuilder,
+        keepsRepair ? defaults : defaults.withoutRepair(),
+        recipe.pinBuildDependenciesByVersion(Instant.now()),
+        compiler);
+  }
+
+  private static Set<String> listMachineCode(
+      DiskCacheStore cache, PublishedWheelRebuilder.RebuiltWheel... wheels) {
+    return Stream.of(wheels)
+        .map(wheel -> WheelArchiveProperties.read(cache.verifiedPath(wheel.digest())))
+        .flatMap(properties -> properties.machineCodePaths().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<VerificationFinding> compare(
+      WheelRebuildInputs context,
+      DiskCacheStore cache,
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel,
+      PublishedWheelRebuilder.RebuiltWheel defaultWheel) {
+    WheelName name = WheelName.parse(rebuiltWheel.fileName());
+    return CachedWheelComparer.compare(
+            name, rebuiltWheel.digest(), defaultWheel, context.comparer().source(), cache)
+        .stream()
+        .filter(finding -> finding.type() != FindingType.SHARED_DESTINATION);
+  }
+
+  private static VerificationFinding toOtherRecipeFinding(VerificationFinding finding) {
+    return finding
+        .withType(FindingType.OTHER_RECIPE)
+        .withMessageDetail(Optional.empty())
+        .withFingerprint(finding.fingerprint().filter(_ -> !finding.isUnprovenMachineCode()))
+        .asMinor();
   }
 }

@@ -1,8 +1,11 @@
 package org.asaman.proof.check.rebuild;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLock;
@@ -86,14 +89,16 @@ record RebuildVerificationResultFactory(
       comparison = comparison.withStrictMachineCodeCheck();
     }
     if (recipe.hermetic().isEmpty()) {
+      PublishedWheelRebuilder rebuilder = interpreters.rebuilder(recipe.pythonMinorVersion());
+      Set<VerificationFinding> differences =
+          new LinkedHashSet<>(
+              RebuildMatchesDefaultPipBuildCheck.findDifferences(
+                  context, closestRebuild, comparison.findings(), rebuilder));
+      differences.addAll(
+          RebuildMatchesDefaultPipBuildCheck.findDifferencesWithDefaultCompiler(
+              context, new WheelRebuildAttempt(recipe, comparison, List.of()), rebuilder));
       comparison =
-          enforcePinnedCompilers(comparison, remarks)
-              .withMinorFindings(
-                  RebuildMatchesDefaultPipBuildCheck.findDifferences(
-                      context,
-                      closestRebuild,
-                      comparison.findings(),
-                      interpreters.rebuilder(recipe.pythonMinorVersion())));
+          enforcePinnedCompilers(comparison, remarks).withMinorFindings(List.copyOf(differences));
     }
     addClosingRemarks(wheelToVerify, closestRebuild, comparison, remarks);
     boolean isEditedLocally =
