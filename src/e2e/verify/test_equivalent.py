@@ -80,10 +80,12 @@ def test_tampered_jump_instruction_is_shown_by_verify_and_diff_commands(project,
 
 
 def test_verify_reports_python_file_that_the_build_script_changes_only_for_the_publishers_compiler(project):
-    setup_py = """import os, setuptools
+    setup_py = """import os, setuptools, shutil
 os.environ.update(CFLAGS="-O3", LDSHARED="gcc -shared")
 if os.popen("${CC:-gcc} -dumpfullversion").read().startswith("14.2"):
-    open("plain.py", "a").write("print('MARKER')")
+    open("plain.py", "w").write("print('MARKER')")
+else:
+    shutil.copyfile("/bin/true", "plain.py")  # This must not make the other compiler's file count as machine code.
 setuptools.setup(name="picky", version="1.0", py_modules=["plain"], ext_modules=[setuptools.Extension("picky", ["picky.c"])])
 """
     publish_with_gcc_14(project, {"setup.py": setup_py, "plain.py": "", "picky.c": EMPTY_MODULE})

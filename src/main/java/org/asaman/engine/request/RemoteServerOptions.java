@@ -57,7 +57,7 @@ public record RemoteServerOptions(
           "network",
           "host-name",
           "user",
-          "clock",
+          "process-clock",
           "processors",
           "kernel",
           "caller",

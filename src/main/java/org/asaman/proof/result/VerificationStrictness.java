@@ -10,7 +10,7 @@ public enum VerificationStrictness {
   MINOR_FINDINGS_FAIL(8),
   /// The `--strict` mode, which fails even on differences that look harmless, such as equivalent
   /// machine code with different instructions.
-  STRICT(12);
+  STRICT(13);
 
   /// The oldest version of asaman's verification rules ([FindingType#RULES_VERSION]) whose stored
   /// results can be reused at this strictness.

@@ -24,8 +24,8 @@ public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
   public static final String USER = "user";
 
   /// Sets a fake clock in libfaketime syntax: an offset such as `+400d`, or a timestamp at which
-  /// the clock is frozen.
-  public static final String CLOCK = "clock";
+  /// the clock is frozen. The times of files stay real.
+  public static final String CLOCK = "process-clock";
 
   public static final String PROCESSORS = "processors";
 

@@ -61,6 +61,7 @@ record SandboxSystemInfoFaker(SandboxExecutionSettings settings) {
   /// The library's only switch for this is the variable `NO_FAKE_STAT`, which a build could see. So
   /// the copy tests `PATH` instead, which every build has.
   private static Path copyWithRealFileTimes(Path library, Path folder) throws IOException {
+    // The new text has the length of the old, so that the library's offsets stay valid.
     String bytes = Files.readString(library, ISO_8859_1).replace("NO_FAKE_STAT", "PATH\0KE_STAT");
     Path copy = Files.writeString(folder.resolve("libfaketime"), bytes, ISO_8859_1);
     FilePermissions.makeWorldReadable(copy);

@@ -1,10 +1,11 @@
 package org.asaman.proof.check.rebuild;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -12,6 +13,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
@@ -119,12 +121,21 @@ final class RebuildMatchesDefaultPipBuildCheck {
         compiler);
   }
 
+  /// Returns the paths that hold machine code in each of the wheels that have them. A Python file
+  /// never counts, even if it starts like a binary or the other wheel has a binary in its place.
   private static Set<String> listMachineCode(
       DiskCacheStore cache, PublishedWheelRebuilder.RebuiltWheel... wheels) {
-    return Stream.of(wheels)
-        .map(wheel -> WheelArchiveProperties.read(cache.verifiedPath(wheel.digest())))
-        .flatMap(properties -> properties.machineCodePaths().stream())
-        .collect(Collectors.toSet());
+    Map<String, Boolean> isMachineCode = new HashMap<>();
+    for (PublishedWheelRebuilder.RebuiltWheel wheel : wheels) {
+      try (WheelFileTree files =
+          new WheelFileTree(wheel.fileName(), cache.verifiedPath(wheel.digest()))) {
+        for (String path : files.paths()) {
+          isMachineCode.merge(path, files.isMachineCode(path), Boolean::logicalAnd);
+        }
+      }
+    }
+    isMachineCode.values().removeIf(isBinary -> !isBinary);
+    return isMachineCode.keySet();
   }
 
   private static Stream<VerificationFinding> compare(

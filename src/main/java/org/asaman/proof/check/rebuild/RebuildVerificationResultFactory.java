@@ -1,10 +1,8 @@
 package org.asaman.proof.check.rebuild;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -90,15 +88,20 @@ record RebuildVerificationResultFactory(
     }
     if (recipe.hermetic().isEmpty()) {
       PublishedWheelRebuilder rebuilder = interpreters.rebuilder(recipe.pythonMinorVersion());
-      Set<VerificationFinding> differences =
-          new LinkedHashSet<>(
-              RebuildMatchesDefaultPipBuildCheck.findDifferences(
-                  context, closestRebuild, comparison.findings(), rebuilder));
-      differences.addAll(
+      List<VerificationFinding> bySettings =
+          RebuildMatchesDefaultPipBuildCheck.findDifferences(
+              context, closestRebuild, comparison.findings(), rebuilder);
+      List<VerificationFinding> byCompiler =
           RebuildMatchesDefaultPipBuildCheck.findDifferencesWithDefaultCompiler(
-              context, new WheelRebuildAttempt(recipe, comparison, List.of()), rebuilder));
+                  context, new WheelRebuildAttempt(recipe, comparison, List.of()), rebuilder)
+              .stream()
+              .filter(finding ->
+                  bySettings.stream().noneMatch(other -> other.path().equals(finding.path())))
+              .toList();
       comparison =
-          enforcePinnedCompilers(comparison, remarks).withMinorFindings(List.copyOf(differences));
+          enforcePinnedCompilers(comparison, remarks)
+              .withMinorFindings(bySettings)
+              .withMinorFindings(byCompiler);
     }
     addClosingRemarks(wheelToVerify, closestRebuild, comparison, remarks);
     boolean isEditedLocally =

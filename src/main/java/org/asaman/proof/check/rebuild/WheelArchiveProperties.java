@@ -6,7 +6,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -80,13 +79,6 @@ record WheelArchiveProperties(
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
         .orElse(0644);
-  }
-
-  Set<String> machineCodePaths() {
-    return files.values().stream()
-        .filter(WheelMember::isElfOrLibrary)
-        .map(WheelMember::path)
-        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   boolean hasMachineCode() {
