@@ -23,8 +23,8 @@ final class RebuildRetryTest {
       delimiter = '|',
       textBlock =
           """
-          if os.getenv('USE_SPEEDUPS'): files['_fast.so'] = 'code' | files['_fast.so'] = 'code'
-          files['_version.py'] = os.environ['SOURCE_DATE_EPOCH']   | files['_version.py'] = '1704067201'
+          if os.getenv('USE_SPEEDUPS'): files['_fast.so'] = '\\x7fELF' + '\\0' * 99 | files['_fast.so'] = '\\x7fELF' + '\\0' * 99
+          files['_version.py'] = os.environ['SOURCE_DATE_EPOCH']                  | files['_version.py'] = '1704067201'
           """)
   void adjustsBuildSettingsAfterFirstRebuildDiffers(
       String sdistBackendLine, String publisherBackendLine) throws IOException {
