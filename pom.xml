@@ -6,7 +6,7 @@
 
   <groupId>org.asaman</groupId>
   <artifactId>asaman</artifactId>
-  <version>2.0.0</version>
+  <version>2.1.0</version>
   <name>asaman</name>
   <description>Builds bit-for-bit reproducible Python wheels from source and proves it.</description>
   <licenses>

@@ -3,7 +3,7 @@
 Usage, in src/e2e: python3 -m released.record CHECKOUT NAME [SAMPLE...]
 
 CHECKOUT is a git checkout of that asaman version. The files are stored in src/test/released/NAME.
-A SAMPLE is tiny, options, ci, synced, platforms, tagged, older-python, crates, updated or reviewed. The default is all of them.
+A SAMPLE is tiny, options, ci, synced, platforms, tagged, older-python, crates, updated, reviewed or guarded. The default is all of them.
 """
 
 import contextlib
@@ -39,6 +39,7 @@ from released.releases import (
     run_review_case,
     serve_directory_as_index,
     serve_index_and_code_hosts,
+    serve_index_for_guarded_project,
     serve_index_for_synced_projects,
     serve_index_with_tiny_package,
     verify_tampered_wheel,
@@ -93,6 +94,21 @@ build-tag = "auto"
 [tool.asaman.packages.fast]
 libraries = ["zlib", "yaml"]
 system-libraries = ["libodbc", "libcups"]
+"""
+GUARDED_PYPROJECT = """[project]
+name = "app"
+version = "1"
+requires-python = ">=3.15"
+dependencies = ["fast", "web"]
+
+[dependency-groups]
+dev = ["plain"]
+
+[[tool.uv.index]]
+url = "INDEX"
+
+[tool.asaman.packages.web]
+patches = ["fix.patch"]
 """
 # This build backend has no build dependencies. It compiles NAME.c if that file exists, and otherwise packs NAME.py.
 BUILD_BACKEND = r"""import base64, hashlib, os, pathlib, subprocess, sys, sysconfig, zipfile
@@ -404,6 +420,27 @@ def store_project_with_reviewed_updates(folder, target):
     shutil.copytree(folder, target)
 
 
+def store_project_with_guarded_environment(folder, target):
+    """Syncs a uv project for Python 3.15 that has a group and a patch. Copies it to `target` with its index and its installed packages.
+
+    The wheel of `web` shows which release of its build tool `maker` built it.
+    """
+    files = {name: content for name, content in make_pure_and_native_packages().items() if not name.startswith("mixed")}
+    script = 'import maker\nFILES = {"web.py": open("web.py").read() + maker.STAMP}'
+    files |= scripted_sdist("web", script, {"web.py": "safe = False\n"}, ["maker"])
+    files |= make_wheel("web", "1.0", {"web.py": "safe = False\nmaker = 1"})
+    for version in (1, 2):
+        files |= make_wheel("maker", f"{version}.0", {"maker.py": f"STAMP = 'maker = {version}'\n"})
+    project = folder.at("project")
+    with serve_index_for_guarded_project(folder.at("index").write(files).path) as index:
+        project.write({"pyproject.toml": GUARDED_PYPROJECT.replace("INDEX", index.url), "fix.patch": SECURITY_PATCH})
+        project.run("uv lock; asaman sync --python 3.15")
+    # The rest of the virtual environment contains this machine's paths.
+    members = "asaman-installed.json lib/*/site-packages"
+    project.run(f"cd .venv; tar --owner=0 --group=0 --exclude='_virtualenv.*' --exclude=__pycache__ -czf ../../venv.tar.gz {members}")
+    shutil.copytree(folder, target, ignore=shutil.ignore_patterns(".venv"))
+
+
 PROJECT_RECORDERS = {
     "synced": store_project_synced_for_two_pythons,
     "platforms": store_project_synced_for_two_platforms,
@@ -412,6 +449,7 @@ PROJECT_RECORDERS = {
     "crates": store_project_with_upgraded_rust_crates,
     "updated": store_project_with_accepted_update,
     "reviewed": store_project_with_reviewed_updates,
+    "guarded": store_project_with_guarded_environment,
 }
 SAMPLES = ["tiny", "options", "ci", *PROJECT_RECORDERS]
 

@@ -19,7 +19,7 @@ from harness.project import free_port
 
 EARLIER_VERSIONS_DIR = CHECKOUT / "src/test/released"
 # Only this release has options.json, routes.json and ci.json, which list the interface that programs rely on.
-LATEST_RELEASE_DIR = EARLIER_VERSIONS_DIR / "a73c9f495"
+LATEST_RELEASE_DIR = EARLIER_VERSIONS_DIR / "62a100fa2"
 WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", EARLIER_VERSIONS_DIR / "index/tiny-1.0.tar.gz"
 ASSERT_CLEAN_TREE = 'git diff --exit-code; test -z "$(git status --porcelain)"'
 # The Cargo.lock patches in src/test/released contain this placeholder instead of the URL of Cargo's default registry.
@@ -51,6 +51,13 @@ def prepare_project_for_tiny_package(project, index):
 def serve_index_for_synced_projects():
     """Starts a package index with the dependencies of the projects stored in src/test/released/*/synced."""
     return serve_directory_as_index(EARLIER_VERSIONS_DIR / "synced-index")
+
+
+def serve_index_for_guarded_project(folder):
+    """Serves the index of a sample `guarded`. Its build tool has a release from 5 October 2026, four days before Python 3.15 came out."""
+    index = serve_directory_as_index(folder)
+    index.publish({file.name: file.read_bytes() for file in folder.glob("maker-2.0-*")}, "2026-10-05T00:00:00Z")
+    return index
 
 
 @contextlib.contextmanager
