@@ -70,7 +70,7 @@ final class LockCommandTest {
         .contains(
             "lock-version = \"2.0\"", "build-rules = 1", "[targets.interpreter]", "name = \"demo\"")
         .contains("requires = [\"tool\"]", "dynamic-requires = [\"lib>=1\"]")
-        .contains("as-of = 2026-10-02T00:00:00Z", "as-of-reason = \"interpreter_release\"")
+        .contains("as-of = 2026-10-10T00:00:00Z", "as-of-reason = \"interpreter_release\"")
         .contains("name = \"lib\"\nversion = \"2.0\"", "name = \"tool\"\nversion = \"1.0\"")
         .contains(
             "upload-time = " + LockAndBuildCommandFixture.SDIST_UPLOAD_TIME,
