@@ -1,6 +1,6 @@
-"""Builds the newest release of each popular project for Python 3.14 without settings, and builds it again in a second set-up.
+"""Builds the newest release of each popular project for Python 3.15 without settings, and builds it again in a second set-up.
 
-    sudo python3 -m bench.sync.top FOLDER --index URL [--list FILE] [--minutes 15] [--skip NAME...]
+    sudo python3 -m bench.sync.top FOLDER --index URL [--list FILE] [--minutes 45] [--skip NAME...]
 
 The first set-up runs `asaman sync` in a new project for each release. It then installs the wheel with the published wheels of its
 dependencies, and imports each of its top-level packages without a network. An import may fail only as it does with the published wheel.
@@ -39,7 +39,7 @@ from packaging.version import Version
 from bench.measure import own_seconds
 from bench.sync.packages import CHECKOUT, SCRIPT_DIR
 
-PYTHON = "3.14"
+PYTHON = "3.15"
 SECOND_USER = 4242
 MAX_SECONDS_FOR_FAKE_CLOCKS = 5
 MIN_LISTED_SECONDS = 10
@@ -245,7 +245,7 @@ if __name__ == "__main__":
     parser.add_argument("folder", type=lambda text: Path(text).resolve())
     parser.add_argument("--index", required=True, help="the address of the package index that asaman uses")
     parser.add_argument("--list", type=Path, default=SCRIPT_DIR / "top.txt")
-    parser.add_argument("--minutes", type=float, default=15, help="gives up a first build after this time")
+    parser.add_argument("--minutes", type=float, default=45, help="gives up a first build after this time")
     parser.add_argument("--skip", nargs="*", default=[], metavar="NAME", help="leaves these projects for a later run")
     parser.add_argument("--jobs", type=int, default=1, help="how many releases to build at once")
     parser.add_argument("--asaman", type=lambda text: Path(text).resolve(), default=CHECKOUT / "asaman")

@@ -109,7 +109,7 @@ def test_workflow_does_first_sync_with_the_settings_that_it_suggests(shared, pro
     project.write({".gitignore": ".venv\n"}).run("uv lock -q")
     project.commit()
     workflow = WorkflowSimulator(shared, project, index, repository("app.git"))
-    rattler = shared.create_once("rattler", "python3 -m pip download -q --no-deps py-rattler==0.30.0")
+    rattler = shared.create_once("rattler", "python3 -m pip download -q --no-deps py-rattler==0.30.2")
     index.publish({file.name: file.read_bytes() for file in rattler.glob("*.whl")})
     workflow.open_pull_request("touch README.md", failing=["fetch", "prove"])
     table = textwrap.dedent(re.search(r"pyproject.toml in a pull request:\n((  .*\n)+)", workflow.log)[1])

@@ -88,9 +88,13 @@ def restore_offline_bundle(project, stored_dir):
             if member.size:
                 restored.addfile(member, stored.extractfile(member))
             # This member is empty, and its path is FOLDER/SHA256/NAME. Take its content from the file with that SHA-256 in current.tar.
-            # If current.tar has no such file, skip the member, because asaman no longer needs it.
             elif download := next((other for other in current if member.name.split("/")[1] in other.name), None):
                 restored.addfile(download.replace(name=member.name), current.extractfile(download))
+            # asaman now pins another release of this wheel. It no longer needs any other file that current.tar lacks.
+            elif member.name.endswith(".whl"):
+                name, version = member.name.split("/")[2].split("-")[:2]
+                project.run(f"python3 -m pip download -q --no-deps -d ../old {name}=={version}")
+                restored.add(project / "../old" / member.name.split("/")[2], member.name)
 
 
 def test_patched_wheels_from_earlier_asaman_version_pass_sync_and_verify(project, asaman, stored_project_dir):

@@ -52,9 +52,16 @@ public final class RattlerCondaClient {
       Hint.of(
           "choose other toolchain versions (`toolchain` setting), or pass `--toolchain-mirror`");
   static final String WHEEL_FILE_NAME =
-      "py_rattler-0.30.0-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
+      "py_rattler-0.30.2-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
   private static final Digest WHEEL_DIGEST =
-      new Digest("01f325df4a174af9f7ebdc286f2c8dcda71f9719d2c3a96c8d6768aa76714a6d", 26_713_077);
+      new Digest("6dfcae2273c57529c87c8a54c3a6cf3c4c0dcb152ce5ad1d912837acbaab40ba", 18_942_510);
+
+  /// The wheels of py-rattler that the offline bundles of earlier releases hold: 0.30.0.
+  private static final List<Digest> BUNDLED_WHEEL_DIGESTS =
+      List.of(
+          new Digest(
+              "01f325df4a174af9f7ebdc286f2c8dcda71f9719d2c3a96c8d6768aa76714a6d", 26_713_077));
+
   private static final String CHANNEL = "conda-forge";
   private static final int MIN_PYTHON_MINOR = 10;
 
@@ -146,6 +153,10 @@ public final class RattlerCondaClient {
   Digest fetchWheel() {
     if (store.has(WHEEL_DIGEST)) {
       return WHEEL_DIGEST;
+    }
+    Optional<Digest> bundledWheel = BUNDLED_WHEEL_DIGESTS.stream().filter(store::has).findFirst();
+    if (index.isOffline() && bundledWheel.isPresent()) {
+      return bundledWheel.get();
     }
     DistributionFile file =
         index.listFiles(ProjectName.of("py-rattler")).stream()
