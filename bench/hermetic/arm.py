@@ -1,4 +1,4 @@
-"""Tests and benchmarks `asaman build --platform linux-aarch64`, and prints tables for docs/reference/survey.md.
+"""Tests and benchmarks `asaman build --platform linux-aarch64`, and prints tables for bench/surveys.md.
 
     python3 -m bench.hermetic.arm sandboxes FOLDER
         Builds the releases in hermetic.txt in two sandboxes, bubblewrap and Landlock. Compares the wheels, and smoke-tests them on Arm.

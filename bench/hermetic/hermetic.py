@@ -1,4 +1,4 @@
-"""Tests and benchmarks `asaman build --hermetic`, and prints tables for docs/reference/survey.md. The script must run as root.
+"""Tests and benchmarks `asaman build --hermetic`, and prints tables for bench/surveys.md. The script must run as root.
 
     python3 -m bench.hermetic.hermetic systems FOLDER
         Builds the releases in hermetic.txt on this machine and on a minimal Debian 13, with identical pinned build tools.

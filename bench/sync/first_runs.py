@@ -1,4 +1,4 @@
-"""Runs `asaman sync` in each application of first-runs.toml, and prints a table for docs/reference/survey.md.
+"""Runs `asaman sync` in each application of first-runs.toml, and prints a table for bench/surveys.md.
 
     python3 -m bench.sync.first_runs FOLDER [--only PATTERN] [--step sync]
 

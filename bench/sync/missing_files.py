@@ -3,7 +3,7 @@
     python3 -m bench.sync.missing_files FOLDER [--asaman PATH] [--list FILE] [--count N]
 
 It syncs the releases in the order of the list, in small projects without hermetic builds, and resumes where it stopped.
-It prints the counts for docs/reference/survey.md, and the missing files of each stop.
+It prints the counts for bench/surveys.md, and the missing files of each stop.
 """
 
 import argparse

@@ -1,4 +1,4 @@
-"""Runs `asaman sync` on popular packages with native code, one at a time, and prints a table for docs/reference/survey.md.
+"""Runs `asaman sync` on popular packages with native code, one at a time, and prints a table for bench/surveys.md.
 
     python3 -m bench.sync.packages FOLDER [--only PATTERN] [--minutes 20]
 

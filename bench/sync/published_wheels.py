@@ -4,7 +4,7 @@
     python3 -m bench.sync.published_wheels compare FOLDER
 
 The first step saves each release's two wheels and asaman's output in FOLDER, and resumes where it stopped.
-The second compares the wheels with Python's own ZIP reader, and prints a table for docs/reference/survey.md, followed by the details.
+The second compares the wheels with Python's own ZIP reader, and prints a table for bench/surveys.md, followed by the details.
 The projects do not list the releases' dependencies, so asaman cannot finish the import test of a wheel that needs one.
 """
 

@@ -1,4 +1,4 @@
-"""Counts the pure Python releases that a first `asaman sync` can build, and prints a table for docs/reference/survey.md.
+"""Counts the pure Python releases that a first `asaman sync` can build, and prints a table for bench/surveys.md.
 
     python3 -m bench.sync.pure_releases FOLDER LIST... --index URL [--python 3.14]
 

@@ -1,4 +1,4 @@
-"""Tests whether asaman can apply upstream security fixes as unedited patches, and prints a table for docs/reference/survey.md.
+"""Tests whether asaman can apply upstream security fixes as unedited patches, and prints a table for bench/surveys.md.
 
     python3 -m bench.sync.security_patches LIST REPOSITORIES FOLDER
 

@@ -1,4 +1,4 @@
-"""Runs `asaman verify --machine-code` on each release in a list, and prints a table for docs/reference/survey.md.
+"""Runs `asaman verify --machine-code` on each release in a list, and prints a table for bench/surveys.md.
 
 The script saves a JSON report for each release in the results directory. It skips releases that already have a report,
 so you can interrupt it and resume later. Unknown options are passed to asaman.

@@ -1,6 +1,6 @@
 """Runs `asaman verify --repository` on a list of releases, using local copies of their git repositories.
 
-The script prints the figures for docs/reference/survey.md.
+The script prints the figures for bench/surveys.md.
 """
 
 import argparse

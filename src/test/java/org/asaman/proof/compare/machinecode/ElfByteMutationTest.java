@@ -62,7 +62,7 @@ final class ElfByteMutationTest {
     if (hasCustomFiles) {
       System.out.println(undetectedCountByField);
     }
-    String manual = Files.readString(Path.of("docs/concepts/machine-code.md"));
+    String manual = Files.readString(Path.of("bench/machine-code.md"));
     assertThat(
             undetectedCountByField.keySet().stream()
                 .filter(field -> !manual.contains("\n| " + field + " |")))
@@ -111,7 +111,7 @@ final class ElfByteMutationTest {
   }
 
   /// Describes the ELF field that contains the byte at `offset`. If the comparison ignores that
-  /// field on purpose, returns the field's name in `docs/concepts/machine-code.md`, such as `build
+  /// field on purpose, returns the field's name in `bench/machine-code.md`, such as `build
   /// ID`. Otherwise returns the byte's location and its new `value`.
   private static String describeMutatedField(
       ElfMemoryImage image, ElfSectionsAndSymbols sections, int offset, int value) {
