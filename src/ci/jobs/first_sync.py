@@ -16,7 +16,7 @@ def suggest_settings(directory: Path) -> Hint:
     uses_pyproject = (directory / "pyproject.toml").is_file() and not (directory / "asaman.toml").is_file()
     file, prefix = ("pyproject.toml", "tool.asaman.") if uses_pyproject else ("asaman.toml", "")
     lock_file = next((name for name in LOCK_FILES if (directory / name).is_file()), "LOCK_FILE")
-    lines = [f'[{prefix}sync."{lock_file}"]', 'python = ["3.13"]  # your version', f"build-rules = {NEWEST_BUILD_RULES}", "check-updates = true"]
+    lines = [f'[{prefix}sync."{lock_file}"]', 'python = ["3.15"]  # your version', f"build-rules = {NEWEST_BUILD_RULES}", "check-updates = true"]
     if lock_file in ("uv.lock", "poetry.lock", "pdm.lock"):
         lines.append("default-groups = true")
     if get_input("WHEELHOUSE"):

@@ -96,7 +96,7 @@ public record ToolchainSpec(
       }
       if (component == Component.PYTHON && !version.matches("3\\.\\d+t?")) {
         throw new IllegalArgumentException(
-            "invalid Python version '" + version + "', expected a minor version such as 3.13");
+            "invalid Python version '" + version + "', expected a minor version such as 3.15");
       }
     });
   }

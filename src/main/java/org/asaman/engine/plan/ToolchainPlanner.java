@@ -311,7 +311,7 @@ record ToolchainPlanner(
     throwUsageIf(
         !interpreter.implementation().equals("cpython"),
         python + " is not CPython, the only Python that asaman downloads for hermetic builds",
-        Hint.of("pass a CPython version, such as `--python 3.13`"));
+        Hint.of("pass a CPython version, such as `--python 3.15`"));
     return interpreter.name().minor();
   }
 

@@ -240,7 +240,7 @@ public record ConfigReader(Path folder) {
       throw table.error(
           "python",
           "`python` must be the name of a program, not '" + python.get() + "'",
-          Hint.of("use a name without a directory, such as `python = \"python3.12\"`"));
+          Hint.of("use a name without a directory, such as `python = \"python3.15\"`"));
     }
     return python.map("--python="::concat);
   }

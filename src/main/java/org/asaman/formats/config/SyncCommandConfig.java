@@ -109,7 +109,7 @@ public record SyncCommandConfig(
 
   private static String validatePython(String text) {
     if (!PythonVersionName.isValid(text)) {
-      throw new IllegalArgumentException("'" + text + "' is not a Python version such as \"3.12\"");
+      throw new IllegalArgumentException("'" + text + "' is not a Python version such as \"3.15\"");
     }
     return text;
   }

@@ -77,7 +77,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                         .listener()
                         .warn(
                             "ignoring UV_PYTHON: unsupported value '" + name + "'",
-                            Hint.of("set it to a version such as 3.12, or a Python's path"));
+                            Hint.of("set it to a version such as 3.15, or a Python's path"));
                   }
                   return version;
                 }));

@@ -76,7 +76,7 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
             + " wheel was uploaded).");
     setOptionDescription(
         "--python",
-        "Verify the wheels for this Python: a version such as 3.12, or a path (default:"
+        "Verify the wheels for this Python: a version such as 3.15, or a path (default:"
             + " the project's, or python3). Rebuilds may try other versions too.");
   }
 

@@ -98,7 +98,7 @@ public final class CommonCommandOptions {
       paramLabel = "PYTHON",
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
-          "The Python to build for: a version such as 3.12, or a path (default: the"
+          "The Python to build for: a version such as 3.15, or a path (default: the"
               + " versions locked from conda-forge, or python3). May be repeated.")
   List<String> pythons = List.of();
 

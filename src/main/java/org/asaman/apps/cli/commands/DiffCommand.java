@@ -86,7 +86,7 @@ public final class DiffCommand extends AbstractCliCommand {
     setOptionDescription("--quiet", "Hide the progress of downloads.");
     setOptionDescription(
         "--python",
-        "Compare the wheels for this Python: a version such as 3.12, or a path (default: the"
+        "Compare the wheels for this Python: a version such as 3.15, or a path (default: the"
             + " project's, or python3).");
   }
 

@@ -85,7 +85,7 @@ public final class GenerateCommand extends AbstractCliCommand {
       names = "--python",
       paramLabel = "PYTHON",
       description =
-          "Evaluate markers for this Python: a version such as 3.12, or a path (default:"
+          "Evaluate markers for this Python: a version such as 3.15, or a path (default:"
               + " the Python locked from conda-forge, or python3).")
   private Optional<String> python = Optional.empty();
 

@@ -112,7 +112,7 @@ public final class ReviewCommand extends AbstractCliCommand {
         "--verbose", "Show every finding, each file's reason, and the wheels read.");
     setOptionDescription(
         "--python",
-        "Read the wheels for this Python: a version such as 3.12, or a path (default: the"
+        "Read the wheels for this Python: a version such as 3.15, or a path (default: the"
             + " project's, or python3).");
     // Move `--python` to the "Options" section of the help. It would otherwise be listed under
     // "Build options", although a review builds nothing.

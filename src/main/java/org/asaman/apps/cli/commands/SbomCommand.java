@@ -87,7 +87,7 @@ public final class SbomCommand extends AbstractCliCommand {
   @Override
   protected void adaptSharedOptions() {
     setOptionDescription(
-        "--python", "List only the wheels for this Python version, such as 3.12. May be repeated.");
+        "--python", "List only the wheels for this Python version, such as 3.15. May be repeated.");
     removeBuildOptions("--exclude-newer");
   }
 
