@@ -74,7 +74,7 @@ jobs:
           java-version: "25"
       - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c  # v6.0.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - run: python -m pip install --require-hashes -r tools/package.txt
       - run: python -m pip wheel --no-deps --no-build-isolation --wheel-dir wheels dist/*.tar.gz
       - name: Install the wheel and use it

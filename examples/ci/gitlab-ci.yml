@@ -1,6 +1,6 @@
 # Builds every wheel of requirements.txt, twice more to prove it, and holds verified-requirements.txt against them.
 wheels:
-  image: python:3.13
+  image: python:3.15
   variables:
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
   cache:

@@ -1,6 +1,6 @@
 # Reviews the updates that a merge request or a push brings. It needs no privileges.
 review:
-  image: python:3.13  # use your project's version
+  image: python:3.15  # use your project's version
   inherit: {variables: false}  # paths in them may lead to files of the merge request
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"

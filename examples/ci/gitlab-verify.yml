@@ -1,6 +1,6 @@
 # Compares the wheels that a merge request adds with their source. It needs no privileges.
 verify:
-  image: python:3.13  # use your project's version
+  image: python:3.15  # use your project's version
   inherit: {variables: false}  # paths in them may lead to files of the merge request
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"

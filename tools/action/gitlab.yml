@@ -20,7 +20,7 @@ spec:
       default: high
     image:
       description: An image with git, bash and Python 3.11 or later
-      default: python:3.13
+      default: python:3.15
     stage:
       default: test
 ---
