@@ -174,9 +174,9 @@ def build_and_smoke_test_packages_listed_in_toml(asaman: Path, folder: Path, sam
 def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
     """Times asaman and uv as they build four small packages for the first time."""
     project_dir = folder / "cost"
-    asaman_build = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
+    asaman_build = [asaman, "build", "--hermetic", "--python", "3.15", "--no-hash", "--cache-dir", "cache"]
     uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
-                  "--python", "/usr/bin/python3", "--target", "target", "--cache-dir", "uv"]
+                  "--python", "3.15", "--target", "target", "--cache-dir", "uv"]
 
     def delete_paths_then_time_command(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:
         run_command("rm", "-rf", *paths_to_delete.split(), cwd=create_dir_with_requirements_txt(project_dir, requirements))
@@ -201,7 +201,7 @@ if __name__ == "__main__":
     parser.add_argument("part", choices=("systems", "python", "survey", "known", "cost"))
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
-    parser.add_argument("--python", default="3.14")
+    parser.add_argument("--python", default="3.15")
     parser.add_argument("--only", default="", help="a pattern for the entries of a survey")
     options = parser.parse_args()
     paths = options.asaman.resolve(), options.folder.resolve()

@@ -7,7 +7,7 @@ The script creates a project in FOLDER for each package, and uses published whee
   jobs      Runs the benchmarks of large_jobs.py alternately with the built wheel and with the published wheel.
   uv        Times uv as it builds the package with this machine's compilers. uv reuses cached build dependencies, but no cached wheel.
   rebuild   Builds all the packages again in one `asaman sync`, in another directory and with an empty cache, and compares the hashes.
-The script needs python3.14 and uv on PATH. Each step prints a table row for each package, and appends its commands' output to FOLDER/NAME.log.
+The script needs python3.15 and uv on PATH. Each step prints a table row for each package, and appends its commands' output to FOLDER/NAME.log.
 """
 
 import argparse
@@ -77,15 +77,15 @@ def create_project_with_pinned_requirements(project: Path, pins: list[str]) -> s
     Returns an `--only-binary` option for each dependency, so that asaman builds only the packages in `pins`.
     """
     shutil.rmtree(project, ignore_errors=True)
-    run_shell_script(project, f"printf '%s\\n' {' '.join(pins)} | uv pip compile -q --generate-hashes --python python3.14 - -o requirements.txt")
+    run_shell_script(project, f"printf '%s\\n' {' '.join(pins)} | uv pip compile -q --generate-hashes --python python3.15 - -o requirements.txt")
     locked_names = re.findall(r"(?m)^([\w.-]+)==", (project / "requirements.txt").read_text())
     return " ".join(f"--only-binary {name}" for name in locked_names if name not in map(get_requirement_name, pins))
 
 
 def measure_asaman_build(project: Path, pin: str) -> str:
     options = create_project_with_pinned_requirements(project, [pin])
-    run_shell_script(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.14 {options}; rm requirements.build.toml")
-    return measure_build_time_and_compiler_memory(project, f"{ASAMAN} sync --python 3.14 --no-install {options}")
+    run_shell_script(project, f"{ASAMAN} lock requirements.txt --hermetic --python 3.15 {options}; rm requirements.build.toml")
+    return measure_build_time_and_compiler_memory(project, f"{ASAMAN} sync --python 3.15 --no-install {options}")
 
 
 def find_wheel_file_for_requirement(folder: Path, pin: str) -> Path:
@@ -105,7 +105,7 @@ def compare_built_wheel_with_published_wheel(project: Path, pin: str) -> str:
     The last cell lists the optional features that only the published wheel has.
     """
     work_dir = project.with_name(project.name + "-jobs")
-    run_shell_script(work_dir, f"""uv venv -q --clear --seed --python python3.14 published; uv venv -q --clear --python python3.14 built
+    run_shell_script(work_dir, f"""uv venv -q --clear --seed --python python3.15 published; uv venv -q --clear --python python3.15 built
         published/bin/pip download -q --no-deps --only-binary :all: -d download {pin}
         uv pip install -q --python published --only-binary :all: -r {project}/requirements.txt
         uv pip install -q --python built --no-index -f {project}/wheels --require-hashes -r {project}/verified-requirements.txt""")
@@ -133,7 +133,7 @@ def rebuild_wheels_and_compare_hashes(folder: Path, pins: list[str]) -> None:
     """Rebuilds `pins` in one new project with an empty cache. Prints whether each wheel is identical to the one already built in `folder`."""
     project = folder / "rebuild"
     options = create_project_with_pinned_requirements(project, pins)
-    cells = measure_build_time_and_compiler_memory(project, f"{ASAMAN} sync --python 3.14 --no-install --cache-dir cache --jobs 8 {options}")
+    cells = measure_build_time_and_compiler_memory(project, f"{ASAMAN} sync --python 3.15 --no-install --cache-dir cache --jobs 8 {options}")
     print(f"| all | rebuild | {cells} |")
     for pin in pins:
         wheels = (find_wheel_file_for_requirement(path / "wheels", pin) for path in (folder / get_requirement_name(pin), project))
@@ -143,7 +143,7 @@ def rebuild_wheels_and_compare_hashes(folder: Path, pins: list[str]) -> None:
 
 def measure_uv_build(project: Path, pin: str) -> str:
     work_dir = project.with_name(project.name + "-uv")
-    run_shell_script(work_dir, f"uv venv -q --clear --python python3.14 venv; uv cache clean {get_requirement_name(pin)}")
+    run_shell_script(work_dir, f"uv venv -q --clear --python python3.15 venv; uv cache clean {get_requirement_name(pin)}")
     return measure_build_time_and_compiler_memory(work_dir, f"uv pip install --python venv --no-deps --no-binary {get_requirement_name(pin)} {pin}")
 
 

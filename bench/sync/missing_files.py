@@ -14,7 +14,7 @@ from bench.sync.packages import CHECKOUT, SCRIPT_DIR, run_asaman
 from bench.sync.uv_builds import names_release
 
 RELEASES_PER_PROJECT = 20
-SYNC_ARGUMENTS = ["sync", "--no-install", "--no-hash", "--python", "3.14"]
+SYNC_ARGUMENTS = ["sync", "--no-install", "--no-hash", "--python", "3.15"]
 STOP_PATTERN = re.compile(r"(?m)^unknown +(\S+ \S+)\s+the built wheel lacks files.*\n((?:  .*\n)*)")
 
 

@@ -2,7 +2,7 @@
 
     python3 -m bench.sync.new_release FOLDER [NAME...]
 
-Both tools first install the package's previous release for Python 3.14, so that their caches have the build tools.
+Both tools first install the package's previous release for Python 3.15, so that their caches have the build tools.
 uv needs that Python on PATH, a C compiler and pg_config. FOLDER must be new, because a cached build would cost nothing.
 """
 
@@ -21,7 +21,7 @@ PACKAGES = ["pycryptodome", "psycopg2", "psutil", "lz4", "brotli", "ephem", "rua
 
 def pin(uv: Path, project: Path, requirement: str) -> str:
     """Writes the newest release that fits into requirements.txt, and returns its version."""
-    command = [str(uv), "pip", "compile", "-", "-q", "--system-certs", "--no-deps", "--python", "3.14", "--generate-hashes", "--no-header"]
+    command = [str(uv), "pip", "compile", "-", "-q", "--system-certs", "--no-deps", "--python", "3.15", "--generate-hashes", "--no-header"]
     text = subprocess.run(command, cwd=project, input=requirement, text=True, stdout=subprocess.PIPE, check=True).stdout
     (project / "requirements.txt").write_text(text)
     return str(re.findall(r"==(\S+)", text)[0])
@@ -31,9 +31,9 @@ def compare(asaman: Path, folder: Path, name: str) -> float:
     """Prints a table row for one package, and returns asaman's time divided by that of uv."""
     uv, project = next(CHECKOUT.glob(".tools/uv-*/uv")), folder / name
     project.mkdir(parents=True)
-    subprocess.run([uv, "venv", "-q", "--no-python-downloads", "--python", "3.14", "peer"], cwd=project, check=True)
+    subprocess.run([uv, "venv", "-q", "--no-python-downloads", "--python", "3.15", "peer"], cwd=project, check=True)
     commands = [
-        [asaman, "sync", "--python", "3.14", "--cache-dir", folder / "cache"],
+        [asaman, "sync", "--python", "3.15", "--cache-dir", folder / "cache"],
         [uv, "pip", "install", "--system-certs", "--python", "peer", "--no-deps", "--no-binary", name, "-r", "requirements.txt"],
     ]
     commands[1] += ["--cache-dir", folder / "uv"]

@@ -2,7 +2,7 @@
 
     python3 -m bench.sync.patch FOLDER [STEP...]
 
-The script needs python3.14, uv and pypi-server on PATH. It appends the output of all commands to FOLDER/log.
+The script needs python3.15, uv and pypi-server on PATH. It appends the output of all commands to FOLDER/log.
 """
 
 import argparse
@@ -20,7 +20,7 @@ INDEX_PORT = 8417
 INDEX_URL = f"http://127.0.0.1:{INDEX_PORT}"
 UPLOAD_COMMAND = f"uv publish --publish-url {INDEX_URL} --check-url {INDEX_URL}/simple/ -u none -p none wheels/*.whl"
 COMMIT_COMMAND = "git add -A; git -c user.name=bench -c user.email=bench@example.org commit -qm"
-SYNC_COMMAND = f"asaman sync --no-install --no-hash --python 3.14 --wheels-from {INDEX_URL}/simple/"
+SYNC_COMMAND = f"asaman sync --no-install --no-hash --python 3.15 --wheels-from {INDEX_URL}/simple/"
 SCRIPT_BY_STEP = {
     # Build cryptography with --exclude-newer, which limits C libraries too. asaman then locks OpenSSL 3.6.4, and the benchmark upgrades it.
     # Build the other packages without that option, because it would exclude some of their build dependencies.
@@ -35,7 +35,7 @@ SCRIPT_BY_STEP = {
     "upgrade": f"asaman sync --no-install --upgrade openssl; {COMMIT_COMMAND} upgrade",
     "proof": "asaman verify wheels --since HEAD~",
     "upload": UPLOAD_COMMAND,
-    "deployment": f"""python3.14 -m venv --clear ../venv
+    "deployment": f"""python3.15 -m venv --clear ../venv
         ../venv/bin/pip install --index-url {INDEX_URL}/simple/ --only-binary :all: --require-hashes -r verified-requirements.txt
         ../venv/bin/python -c 'from cryptography.hazmat.backends.openssl import backend; print(backend.openssl_version_text())'""",
 }

@@ -31,7 +31,7 @@ from bench.sync.uv_builds import names_release, parse_messages
 
 RELEASES_PER_PROJECT = 20
 SYNC_TIMEOUT_MINUTES = 60
-SYNC_ARGUMENTS = ["sync", "--no-install", "--hermetic", "--fix", "--python", "3.14", "--verbose"]
+SYNC_ARGUMENTS = ["sync", "--no-install", "--hermetic", "--fix", "--python", "3.15", "--verbose"]
 VERSION_FILE_PATTERN = re.compile(r"(?i)(.*/)?_*version_*(\.py|\.txt)?")
 
 

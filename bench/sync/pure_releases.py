@@ -1,6 +1,6 @@
 """Counts the pure Python releases that a first `asaman sync` can build, and prints a table for bench/surveys.md.
 
-    python3 -m bench.sync.pure_releases FOLDER LIST... --index URL [--python 3.14]
+    python3 -m bench.sync.pure_releases FOLDER LIST... --index URL [--python 3.15]
 
 Each LIST is a file of `name==version` lines, such as bench/sync/pure-fresh.txt.
 The survey includes only releases that meet three conditions. The release has an sdist. All its wheels are pure Python.
@@ -82,7 +82,7 @@ if __name__ == "__main__":
     parser.add_argument("folder", type=Path)
     parser.add_argument("lists", type=Path, nargs="+")
     parser.add_argument("--index", required=True, help="the address of the package index that asaman uses")
-    parser.add_argument("--python", action="append", help="may be repeated (default: 3.14 and 3.15)")
+    parser.add_argument("--python", action="append", help="may be repeated (default: 3.15)")
     parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     options = parser.parse_args()
     samples = {}
@@ -91,7 +91,7 @@ if __name__ == "__main__":
             pins = re.findall(r"(?m)^([\w.-]+)==([\w.!+]+)", file.read_text())
             samples[file.stem] = set(filter(None, pool.map(partial(fetch_package_metadata_if_pure_python, options.index), pins)))
     print("| Python | releases | built | with a setting that the sync found | failed |\n| --- | ---: | ---: | --- | --- |")
-    for version in options.python or ["3.14", "3.15"]:
+    for version in options.python or ["3.15"]:
         tried, fixed, failing = set[Release](), set[Release](), set[Release]()
         for sample, candidates in samples.items():
             supported = {release for release in candidates if f"{version}.0" in release.requires_python}

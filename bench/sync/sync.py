@@ -2,7 +2,7 @@
 
     python3 -m bench.sync.sync first FOLDER
         Times `asaman sync` in a new project, and `asaman verify wheels`, with empty caches.
-        For comparison, uv and pixi also build that project's requirements from source. pixi must be on PATH.
+        For comparison, uv and pixi also build that project's requirements from source. pixi and python3.15 must be on PATH.
     python3 -m bench.sync.sync pair FOLDER --baseline OTHER_ASAMAN
         Times the first sync of four packages with native code, in turn with another asaman, each time with an empty cache.
     python3 -m bench.sync.sync speed PROJECT
@@ -126,7 +126,7 @@ def generate_pixi_toml_for_pinned_packages(pins: dict[str, str], conda_packages:
     return "\n".join([
         '[workspace]\nchannels = ["conda-forge"]\nplatforms = ["linux-64"]\nconda-pypi-map = {}',
         f"[pypi-options]\nno-binary = {list(pins)}",
-        '[dependencies]\npython = "3.11.*"',
+        '[dependencies]\npython = "3.15.*"',
         *(f'{name} = "*"' for name in conda_packages),
         "[pypi-dependencies]",
         *(f'{name} = "=={version}"' for name, version in pins.items()),
@@ -141,7 +141,7 @@ def measure_command_with_empty_cache(project: Path, command: list[str | Path], p
 
 def measure_first_sync(asaman: Path, project: Path, run: int) -> Figures:
     outputs = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
-    return measure_command_with_empty_cache(project, [asaman, "sync", "--python", "3.11", "--no-hash"], outputs, run)
+    return measure_command_with_empty_cache(project, [asaman, "sync", "--python", "3.15", "--no-hash"], outputs, run)
 
 
 def compare_first_sync_with_baseline(asaman: Path, folder: Path, baseline: Path, runs: int) -> None:
@@ -172,7 +172,7 @@ def compare_first_install_time_of_asaman_uv_and_pixi(asaman: Path, folder: Path)
         (project / "requirements.txt").write_text("".join(f"{name}=={version}\n" for name, version in pins.items()))
         (project / "pixi").mkdir(exist_ok=True)
         (project / "pixi/pixi.toml").write_text(generate_pixi_toml_for_pinned_packages(pins, conda_packages))
-        uv_args = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python /usr/bin/python3 --target target"
+        uv_args = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python 3.15 --target target"
         figures = in_turn(3, {
             f"{sample}: uv": partial(measure_command_with_empty_cache, project, [uv, *uv_args.split()], "target"),
             f"{sample}: pixi": partial(measure_command_with_empty_cache, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),

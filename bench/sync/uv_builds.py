@@ -1,6 +1,6 @@
 """Builds releases with both `uv build` and a first `asaman sync`, and compares the wheels' files, metadata and modules.
 
-    python3 -m bench.sync.uv_builds uv FOLDER --index URL [--file-host HOST] [--python python3.14]
+    python3 -m bench.sync.uv_builds uv FOLDER --index URL [--file-host HOST] [--python python3.15]
     python3 -m bench.sync.uv_builds asaman FOLDER NAME [--asaman PATH] [--only PACKAGE...]
     python3 -m bench.sync.uv_builds compare FOLDER NAME...
 
@@ -159,7 +159,7 @@ def sync_releases(asaman: Path, folder: Path, results: Path, pins: list[str], ea
     while pins:
         (project / "requirements.txt").write_text("".join((folder / "uv" / pin / "requirements.txt").read_text() for pin in pins))
         # A first sync implies `--hermetic` and `--fix`. They are given, so that the runs after a failure do the same.
-        run = run_asaman(asaman, project, ["sync", "--no-install", "--hermetic", "--fix", "--python", "3.14"], SYNC_TIMEOUT_MINUTES)
+        run = run_asaman(asaman, project, ["sync", "--no-install", "--hermetic", "--fix", "--python", "3.15"], SYNC_TIMEOUT_MINUTES)
         log = earlier_log + (project / "log").read_text()
         errors = "\n".join(re.findall(r"(?m)^error: .*", run.output))
         finished = [pin for pin in pins if run.exit_code == 0 or len(pins) == 1 or names_release(errors, pin)]
@@ -273,7 +273,7 @@ def main() -> None:
     uv_step.add_argument("--index", required=True, help="the address of the package index that asaman uses")
     uv_step.add_argument("--file-host", action="append", default=[], help="another host from which the index serves files; may be repeated")
     uv_step.add_argument("--uv", default="uv")
-    uv_step.add_argument("--python", default="python3.14")
+    uv_step.add_argument("--python", default="python3.15")
     asaman_step.add_argument("name")
     asaman_step.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     compare_step.add_argument("names", nargs="+")
