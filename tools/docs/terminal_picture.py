@@ -1,12 +1,12 @@
 # /// script
-# requires-python = ">=3.10"
+# requires-python = ">=3.15"
 # dependencies = ["pyte==0.8.2"]
 # ///
 """Runs asaman in a temporary project, and draws the terminal output as the SVG image for the README.
 
     uv run tools/docs/terminal_picture.py [PROGRAM]
 
-PROGRAM is the asaman executable, and defaults to ./asaman in this checkout. uv and Python 3.14 must be on the PATH.
+PROGRAM is the asaman executable, and defaults to ./asaman in this checkout. uv and Python 3.15 must be on the PATH.
 The script takes a few minutes, because asaman starts with an empty cache and must download compilers.
 """
 
@@ -28,7 +28,7 @@ import pyte  # type: ignore[import-not-found, unused-ignore]
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 OUTPUT_SVG = CHECKOUT / "docs/images/terminal.svg"
-SETUP_COMMANDS = ["uv init -q --bare --python 3.14", "uv add -q --python 3.14 jinja2==3.1.6 markupsafe==3.0.3"]
+SETUP_COMMANDS = ["uv init -q --bare --python 3.15", "uv add -q --python 3.15 jinja2==3.1.6 markupsafe==3.0.3"]
 DEMO_COMMANDS = ["asaman sync", "asaman verify wheels"]
 SVG_TITLE = "A terminal in which asaman sync builds and installs two wheels, and asaman verify wheels rebuilds them and finds that both match"
 

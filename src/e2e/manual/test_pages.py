@@ -155,7 +155,7 @@ def github(shared, project):
 )
 def test_documented_commands_print_documented_output(shared, workspace, project, subtests, pages):
     run_and_check_documented_commands(
-        pages, project.at(PATH=f"{shared.install_python('3.14')}:{project.env['PATH']}"), workspace.at("home"), subtests
+        pages, project.at(PATH=f"{shared.install_python('3.15')}:{project.env['PATH']}"), workspace.at("home"), subtests
     )
 
 
@@ -166,7 +166,7 @@ def test_documented_commands_print_documented_output_with_pip_installed_asaman(s
     tool_venv = project.at("../tool")
     tool_venv.run(f"/usr/bin/python3 -m venv .; bin/pip install -q {shared.wheel_with_java()}; mkdir path; ln -s ../bin/{{asaman,uv,uvx}} path")
     run_and_check_documented_commands(
-        pages, project.at(PATH=f"{tool_venv}/path:{shared.install_python('3.14')}:{project.env['PATH']}"), workspace.at("other-home"), subtests
+        pages, project.at(PATH=f"{tool_venv}/path:{shared.install_python('3.15')}:{project.env['PATH']}"), workspace.at("other-home"), subtests
     )
 
 
