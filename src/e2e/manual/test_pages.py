@@ -171,10 +171,12 @@ def test_documented_commands_print_documented_output_with_pip_installed_asaman(s
 
 
 @pytest.mark.heavy
-@pytest.mark.usefixtures("python311")
-def test_offline_guide_commands_print_documented_output(project, subtests):
-    """The offline guide shows the versions of build dependencies that asaman picks for Python 3.11.
+def test_offline_guide_commands_print_documented_output(shared, project, subtests):
+    """The offline guide shows the versions of build dependencies that asaman picks for Python 3.15.
 
-    The guide's packages are older than Python 3.11, so asaman picks the versions by that Python's release date.
+    The guide's packages are older than Python 3.15, so asaman picks the versions by that Python's release date.
     """
+    directory = project.at("../python315")
+    (directory / "python3").symlink_to(shared.install_python("3.15") / "python3.15")
+    project.env["PATH"] = f"{directory}:{project.env['PATH']}"
     run_and_check_documented_commands(["docs/guides/offline.md"], project, project.at("home"), subtests)
