@@ -63,7 +63,7 @@ def test_own_patch_of_cython_source_reaches_wheel(project):
 @pytest.mark.heavy
 def test_upgrade_replaces_locked_rust_crate_with_newer_version(project):
     api = run_guide_section("Update a Rust crate", project, "api")
-    assert "pyo3 0.27.1" not in api.read(BUILD_LOCK)
+    assert "pyo3 0.29.0" not in api.read(BUILD_LOCK)
 
 
 @pytest.fixture(scope="module")
