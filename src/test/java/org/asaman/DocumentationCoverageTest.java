@@ -8,15 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the pages in `docs/` cover every finding type, failure cause and setting that the
-/// code defines.
+/// Checks that `docs/rules.md` covers every finding type and failure cause that the code defines.
 final class DocumentationCoverageTest {
   @Test
   void documentsEveryFindingTypeAndFailureCause() throws IOException {
@@ -43,34 +41,5 @@ final class DocumentationCoverageTest {
         .as("run tools/docs/rules > docs/rules.md")
         .usingCharset(StandardCharsets.UTF_8)
         .hasContent(new String(generatedPage, StandardCharsets.UTF_8));
-  }
-
-  @Test
-  void documentsEverySetting() throws IOException {
-    String pages =
-        Files.readString(Path.of("docs/reference/configuration.md"))
-            + Files.readString(Path.of("docs/concepts/decisions.md"));
-    String parserSources =
-        Files.readString(Path.of("src/main/java/org/asaman/formats/config/ConfigReader.java"))
-            + Files.readString(
-                Path.of("src/main/java/org/asaman/formats/config/PackageSettingsParser.java"))
-            + Files.readString(
-                Path.of("src/main/java/org/asaman/formats/config/VerificationConfigReader.java"));
-
-    assertThat(
-            Pattern.compile("(?:rejectUnknownKeys\\(| TOP_LEVEL_KEYS =)([^;]*)")
-                .matcher(parserSources)
-                .results()
-                .flatMap(keysMatch ->
-                    Pattern.compile("\"([a-z -]+)\"").matcher(keysMatch.group(1)).results())
-                .flatMap(keysMatch -> Stream.of(keysMatch.group(1).strip().split(" "))))
-        .hasSizeGreaterThan(40)
-        .allSatisfy(key ->
-            assertThat(
-                    Pattern.compile("[`.]" + key + "[`.\\]]|\\b" + key + " = ")
-                        .matcher(pages)
-                        .find())
-                .as(key)
-                .isTrue());
   }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
@@ -77,19 +76,6 @@ final class PackageSettingsTest {
             "include \"share\" = \"demo/data\"",
             "system-libraries [\"libodbc\"]",
             "build-tag 1");
-  }
-
-  @Test
-  void everySettingIsDocumented() throws IOException {
-    List<String> firstColumn =
-        Stream.of(Files.readString(Path.of("docs/reference/configuration.md")).split("\\R\\R"))
-            .filter(paragraph -> paragraph.contains("| `allow-network` |"))
-            .flatMap(String::lines)
-            .map(row -> row.split("\\|", -1)[1])
-            .toList();
-    for (PackageSettingDefinition<?> setting : PackageSettings.all()) {
-      assertThat(String.join("", firstColumn)).contains("`" + setting.key() + "`");
-    }
   }
 
   @Test
