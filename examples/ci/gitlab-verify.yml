@@ -8,7 +8,7 @@ verify:
   before_script:
     - unset PYTHONPATH PIP_CONSTRAINT  # they may name files of the merge request
     - python3 -I -m venv ~/asaman
-    - echo "uv==0.13.10 --hash=sha256:7cc9c41b43d583e34c781fd3446405b06e9c5fa2db468ce2a534d353db6429e5" > ~/asaman/pins.txt
+    - echo "uv==0.14.1 --hash=sha256:95742d9e737d89a0e196341fa93908a31714da6a1f1473dfac493e2ff2860c32" > ~/asaman/pins.txt
     - ~/asaman/bin/python -I -m pip install --no-cache-dir --require-hashes -r ~/asaman/pins.txt "asaman @ WHEEL_URL#sha256=HASH"
     - export PATH="$PATH:$HOME/asaman/bin"
   script:

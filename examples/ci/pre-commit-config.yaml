@@ -5,10 +5,10 @@ repos:
       - id: asaman-generate
         name: verified requirements are up to date
         language: python
-        # pre-commit checks a hash only in a URL. For UV_URL, copy from your index the link to uv 0.13.10 for x86-64 Linux.
+        # pre-commit checks a hash only in a URL. For UV_URL, copy from your index the link to uv 0.14.1 for x86-64 Linux.
         additional_dependencies:
           - "asaman @ WHEEL_URL#sha256=HASH"
-          - "uv @ UV_URL#sha256=7cc9c41b43d583e34c781fd3446405b06e9c5fa2db468ce2a534d353db6429e5"
+          - "uv @ UV_URL#sha256=95742d9e737d89a0e196341fa93908a31714da6a1f1473dfac493e2ff2860c32"
           - --no-deps
         entry: asaman-generate --check
         files: (^|/)(verified-)?requirements[^/]*\.txt$
