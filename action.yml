@@ -80,7 +80,7 @@ runs:
     - name: Restore the built asaman
       if: steps.install.outputs.key
       id: restore
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae  # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9  # v6.1.0
       with:
         path: ${{ steps.install.outputs.path }}
         key: ${{ steps.install.outputs.key }}
@@ -93,7 +93,7 @@ runs:
     # Saved now and not at the end of the job, when the code of packages may have run.
     - name: Save the built asaman
       if: steps.install.outputs.key && steps.restore.outputs.cache-hit != 'true'
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae  # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9  # v6.1.0
       with:
         path: ${{ steps.install.outputs.path }}
         key: ${{ steps.install.outputs.key }}

@@ -79,7 +79,7 @@ jobs:
       uploaded: ${{ steps.fetch.outputs.uploaded }}
       wheel-pin: ${{ steps.package.outputs.wheel-pin }}
     steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           ref: ${{ github.event.pull_request.head.sha }}
           fetch-depth: ${{ inputs.wheelhouse && '0' || '1' }}
@@ -95,7 +95,7 @@ jobs:
           ASAMAN_CI_PUSHED: ${{ github.event.after }}
           ASAMAN_CI_WHEELHOUSE_LOGIN: ${{ secrets.wheelhouse-login }}
           ASAMAN_CI_NETRC: ${{ secrets.netrc }}
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
         with:
           name: ${{ steps.fetch.outputs.artifact }}-wheel
           overwrite: true
@@ -103,7 +103,7 @@ jobs:
           compression-level: 0
           retention-days: 1
       - if: inputs.wheelhouse
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
         with:
           name: ${{ steps.fetch.outputs.artifact }}-fetched
           overwrite: true
@@ -120,20 +120,20 @@ jobs:
     steps:
       # Without user namespaces, asaman builds in a slower sandbox.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           ref: ${{ github.event.pull_request.head.sha }}
           fetch-depth: 0
           lfs: true
           persist-credentials: false
       - if: inputs.wheelhouse
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with:
           # Unlike a name, a pattern may match nothing, as it does while the wheelhouse is empty.
           pattern: ${{ needs.fetch.outputs.artifact }}-fetched
           merge-multiple: true
           path: ${{ runner.temp }}/asaman-fetched
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with:
           name: ${{ needs.fetch.outputs.artifact }}-wheel
           path: ${{ runner.temp }}/asaman-wheel
@@ -143,7 +143,7 @@ jobs:
           ASAMAN_CI_WHEEL_PIN: ${{ needs.fetch.outputs.wheel-pin }}
           ASAMAN_CI_NETRC: ${{ secrets.netrc }}
           ASAMAN_CI_READ_TOKEN: ${{ github.token }}
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9  # v7.0.2
         with:
           name: ${{ needs.fetch.outputs.artifact }}-synced
           overwrite: true
@@ -159,19 +159,19 @@ jobs:
     outputs:
       sha: ${{ steps.commit.outputs.sha }}
     steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           ref: ${{ github.event.pull_request.head.sha }}
           fetch-depth: 0
           lfs: true
           persist-credentials: false
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with:
           name: ${{ needs.fetch.outputs.artifact }}-synced
           path: ${{ runner.temp }}/asaman-synced
       - id: app
         if: inputs.app-client-id
-        uses: actions/create-github-app-token@bcd2ba49218906704ab6c1aa796996da409d3eb1  # v3.2.0
+        uses: actions/create-github-app-token@acaece7d8da19e4b5d04e168913c70a76932682e  # v3.5.0
         with:
           client-id: ${{ inputs.app-client-id }}
           private-key: ${{ secrets.app-private-key }}
@@ -198,18 +198,18 @@ jobs:
         if: needs.fetch.result != 'success' || needs.complete.result == 'failure' || needs.commit.result == 'failure'
         run: exit 1
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           ref: ${{ needs.commit.outputs.sha || github.event.pull_request.head.sha }}
           fetch-depth: 0
           lfs: true
           persist-credentials: false
       - if: inputs.wheelhouse
-        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with:
           name: ${{ needs.fetch.outputs.artifact }}-synced
           path: ${{ runner.temp }}/asaman-synced
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with:
           name: ${{ needs.fetch.outputs.artifact }}-wheel
           path: ${{ runner.temp }}/asaman-wheel
@@ -242,11 +242,11 @@ jobs:
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with:
           ref: ${{ needs.commit.outputs.sha || github.event.pull_request.head.sha }}
           persist-credentials: false
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333  # v8.0.2
         with:
           name: ${{ needs.fetch.outputs.artifact }}-synced
           path: ${{ runner.temp }}/asaman-synced
