@@ -27,7 +27,7 @@ import urllib.request
 from measure import PROCESSORS, RESULTS, spread, write_section
 
 HOME = pathlib.Path(__file__).resolve().parent.parent
-PEERS = ["devpi-server==6.22.0", "pypiserver==2.4.3"]
+PEERS = ["devpi-server==6.22.1", "pypiserver==2.4.3"]
 JSON = "application/vnd.pypi.simple.v1+json"
 CLIENTS = 16
 MIRROR = "root/mirror"  # as devpi names an index of its user root

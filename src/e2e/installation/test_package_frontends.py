@@ -26,12 +26,12 @@ PyMODINIT_FUNC PyInit_native(void) { assert(module.m_size < 0); return PyModule_
     "MANIFEST.in": "include version.txt\n",
 }
 BACKENDS = {
-    "hatchling": ("hatchling==1.27.0", "hatchling.build", {}),
-    "flit": ("flit_core==3.12.0", "flit_core.buildapi", {}),
-    "poetry": ("poetry-core==2.1.3", "poetry.core.masonry.api", {}),
-    "pdm": ("pdm-backend==2.4.5", "pdm.backend", {}),
-    "setuptools": ("setuptools==80.9.0", "setuptools.build_meta", {}),
-    "extension": ("setuptools==80.9.0", "setuptools.build_meta", EXTENSION_FILES),
+    "hatchling": ("hatchling==1.33.0", "hatchling.build", {}),
+    "flit": ("flit_core==4.2.0", "flit_core.buildapi", {}),
+    "poetry": ("poetry-core==2.5.0", "poetry.core.masonry.api", {}),
+    "pdm": ("pdm-backend==2.5.0", "pdm.backend", {}),
+    "setuptools": ("setuptools==84.2.1", "setuptools.build_meta", {}),
+    "extension": ("setuptools==84.2.1", "setuptools.build_meta", EXTENSION_FILES),
 }
 FRONT_ENDS = {
     "pip": "umask 077; TZ=Asia/Kathmandu python3 -m pip wheel -q --no-deps --no-cache-dir -w ../out .",

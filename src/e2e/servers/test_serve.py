@@ -131,7 +131,7 @@ def test_serve_supports_uv_install_with_hashes(project, workspace, server_url):
 
 @pytest.mark.heavy
 def test_serve_supports_poetry_lock_and_install(project, server_url):
-    project.run("uv venv -q --python python3 tools; uv pip install -q --python tools poetry==2.5.3")
+    project.run("uv venv -q --python python3 tools; uv pip install -q --python tools poetry==2.5.4")
     poetry_project = project.at(POETRY_VIRTUALENVS_IN_PROJECT="true").write({"pyproject.toml": POETRY_PYPROJECT.format(url=server_url)})
     poetry_project.run("tools/bin/poetry lock -n; tools/bin/poetry install -n; .venv/bin/python -c 'import six, idna'")
 

@@ -31,8 +31,8 @@ public final class PythonReferenceParserClient {
                 "--target",
                 PYTHON_LIBRARIES_DIR.toString(),
                 "packaging==26.3",
-                "pip==26.3",
-                "tomli==2.4.1")
+                "pip==26.3.1",
+                "tomli==2.5.0")
             .waitFor();
       }
       return startPython("src/test/python/fuzz_oracle.py");
