@@ -20,10 +20,12 @@ import org.asaman.proof.result.LoosenedVerificationSetting;
 /// that has no dependency file yet.
 final class SettingsFileComparer {
   /// Matches the uv settings to ignore. They either do not affect which files are installed, or are
-  /// checked by another part of `asaman review`.
+  /// checked by another part of `asaman review`. The TLS settings here only choose between the
+  /// system's certificates and uv's own; none can name a file or turn off verification.
   private static final Pattern HARMLESS_UV_KEY =
       Pattern.compile(
-          "(pip\\.)?(cache-dir|cache-keys|compile-bytecode|concurrent-.*|link-mode|native-tls|generate-hashes|universal"
+          "(pip\\.)?(cache-dir|cache-keys|compile-bytecode|concurrent-.*|link-mode|generate-hashes|universal"
+              + "|native-tls|system-certs|tls-ca-store"
               + "|package|managed|default-groups|dev-dependencies|workspace|build-backend|required-version|add-bounds"
               + "|publish-url|trusted-publishing|exclude-newer|exclude-newer-package|constraint-dependencies|no-build"
               + "|no-build-package|no-binary|no-binary-package|index|sources\\.[^.]+\\.(workspace|index|marker))(\\..*)?");
