@@ -25,7 +25,7 @@ public final class DiffPreviewSelector {
       Pattern.compile("\\s*(from [\\w.]+ )?import [\\w., (*]+|\\s*(\\w+,|[)\\]}],?)\\s*");
   private static final Pattern RISKY_CALL_PATTERN =
       Pattern.compile(
-          "\\b((exec\\w*|eval|__import__|system|[pP]open|urlopen|b64decode|CDLL)\\(|(subprocess|socket|marshal|requests)\\.\\w)");
+          "\\b((exec\\w*|eval|__(lazy_)?import__|system|[pP]open|urlopen|b64decode|CDLL)\\(|(subprocess|socket|marshal|requests)\\.\\w)");
 
   private DiffPreviewSelector() {}
 

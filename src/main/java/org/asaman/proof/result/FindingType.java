@@ -69,7 +69,7 @@ public enum FindingType {
 
   /// The version of the verification rules. Increment this number when the rules get stricter, so
   /// that wheels with cached results are verified again.
-  public static final int RULES_VERSION = 13;
+  public static final int RULES_VERSION = 14;
 
   private final FindingCategory category;
 

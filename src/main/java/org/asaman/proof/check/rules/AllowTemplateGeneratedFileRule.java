@@ -33,6 +33,7 @@ final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
           "exec",
           "eval",
           "__import__",
+          "__lazy_import__",
           "importlib",
           "runpy",
           "subprocess",

@@ -175,7 +175,9 @@ final class PythonImportScanner {
       if (i + 2 < tokens.size()
           && (token.is(searchTerm)
               ? tokens.get(i + 1).is(".")
-              : token.is("import_module") || token.is("__import__"))) {
+              : token.is("import_module")
+                  || token.is("__import__")
+                  || token.is("__lazy_import__"))) {
         importedNames.add(token.text() + "." + tokens.get(i + 2).text());
       }
     }

@@ -475,7 +475,11 @@ final class CallFollower {
         yield result;
       }
       case RUN_CODE -> {
-        PossibleValues code = arguments.get(0, "source");
+        // The functions of `_interpreters` take the interpreter first.
+        PossibleValues code =
+            name.startsWith("_interpreters.")
+                ? arguments.get(1, "code").or(arguments.get(1, "script"))
+                : arguments.get(0, "source");
         runDecoded(code, scope, offset);
         yield runLiteral(code, scope, offset);
       }

@@ -28,6 +28,8 @@ final class ModuleMentions {
               + "|(AF|AI|CERT|EAI|HAS|INADDR|IP|IPPROTO|IPV6|MSG|NI|OP|OPENSSL|PROTOCOL|SHUT|SO|SOCK|SOL|TCP)_[A-Z0-9_]+");
 
   private static final Set<String> LISTING_FUNCTIONS = Set.of("iter_modules", "walk_packages");
+  private static final Set<String> IMPORT_FUNCTIONS =
+      WatchedApi.IMPORT.functionNames().collect(Collectors.toUnmodifiableSet());
   private static final Set<String> DECODING_NAMES =
       Stream.concat(
               WatchedApi.RUN_CODE.functionNames(),
@@ -57,8 +59,8 @@ final class ModuleMentions {
   /// The string literals that may refer to a test module or to a `.py` file.
   final Set<String> testNames = new LinkedHashSet<>();
 
-  /// Whether the module calls `__import__`, which can also import a package's submodules through
-  /// its `fromlist`.
+  /// Whether the module calls `__import__` or `__lazy_import__`, which can also import a package's
+  /// submodules through its `fromlist`.
   boolean callsImportFunction;
 
   /// Whether the module lists modules with `pkgutil`, as a plugin loader does, and so may import
@@ -142,8 +144,9 @@ final class ModuleMentions {
       }
       case CALL -> {
         String callee = node.child(0).text();
-        callsImportFunction |= callee.equals("__import__");
-        if ((callee.equals("__import__") || callee.equals("import_module"))
+        boolean isImportFunction = IMPORT_FUNCTIONS.contains(callee);
+        callsImportFunction |= isImportFunction;
+        if ((isImportFunction || callee.equals("import_module"))
             && node.children().size() > 1
             && node.child(1).kind() == Kind.STRING) {
           uses.addAll(findUses(node.child(1).text()));

@@ -19,6 +19,7 @@ enum WatchedApi {
       "os.execl|execle|execlp|execlpe|execv|execve|execvp|execvpe",
       "os.spawnl|spawnle|spawnlp|spawnlpe|spawnv|spawnve|spawnvp|spawnvpe",
       "pty.spawn|fork",
+      "sys.remote_exec",
       "_posixsubprocess.fork_exec",
       "_winapi.CreateProcess",
       "webbrowser.open|open_new|open_new_tab",
@@ -53,22 +54,29 @@ enum WatchedApi {
       "httpx.Client()|AsyncClient()." + WatchedApi.HTTP_METHODS,
       "urllib3.PoolManager()|HTTPConnectionPool()|HTTPSConnectionPool().request|urlopen",
       "aiohttp.ClientSession()." + WatchedApi.HTTP_METHODS),
-  RUN_CODE("builtins.exec|eval", "types.FunctionType", "six.exec_"),
+  RUN_CODE(
+      "builtins.exec|eval",
+      "types.FunctionType",
+      "six.exec_",
+      "concurrent.interpreters.create()|get_current()|get_main().exec",
+      "_interpreters.exec|run_string"),
   DECODE(
       "base64.b64decode|standard_b64decode|urlsafe_b64decode|decodebytes|decodestring",
       "base64.b16decode|b32decode|b32hexdecode|b85decode|a85decode|z85decode",
-      "binascii.a2b_base64|a2b_hex|a2b_uu|unhexlify",
+      "binascii.a2b_ascii85|a2b_base32|a2b_base64|a2b_base85|a2b_hex|a2b_qp|a2b_uu|unhexlify",
       "builtins.bytes|bytearray.fromhex",
       "codecs.decode|encode",
       "zlib|gzip|bz2|lzma.decompress",
       "zlib.decompressobj().decompress",
       "compression.zlib|gzip|bz2|lzma|zstd.decompress",
+      "compression.zlib.decompressobj().decompress",
+      "compression.zstd.ZstdDecompressor().decompress",
       "marshal.loads",
       "cryptography.fernet.Fernet().decrypt"),
   /// Turns numbers into text. Reversing a string and applying `^` are treated the same way. Much
   /// harmless code does this, so the result matters only if it reaches [#RUN_CODE].
   UNSCRAMBLE("builtins.chr|bytes|bytearray"),
-  IMPORT("builtins|importlib.__import__"),
+  IMPORT("builtins|importlib.__import__", "builtins.__lazy_import__"),
   IMPORT_MODULE("importlib.import_module", "runpy.run_module", "sys.modules.get"),
   GET_ATTRIBUTE("builtins.getattr"),
   PARTIAL("functools.partial|partialmethod"),
@@ -76,9 +84,10 @@ enum WatchedApi {
   SUPER("builtins.super"),
   /// Returns its arguments, or a collection of them.
   IDENTITY(
-      "builtins.list|tuple|set|dict|iter|next|reversed|enumerate|zip|vars|staticmethod",
+      "builtins.list|tuple|set|dict|frozendict|iter|next|reversed|enumerate|zip|vars|staticmethod",
       "contextlib.closing",
       "functools.cache",
+      "threading.concurrent_tee|serialize_iterator|synchronized_iterator",
       "typing.cast"),
   GLOBALS("builtins.globals"),
   /// Calls its first argument with the elements of the others.
@@ -87,10 +96,13 @@ enum WatchedApi {
   SORT("builtins.sorted|min|max"),
   /// Calls the function that it is given, at once or later.
   CALL_ARGUMENT(
-      "_thread.start_new_thread|start_new",
+      "_thread.start_new_thread|start_new|start_joinable_thread",
       "threading.Thread|Timer.__init__",
       "asyncio.to_thread",
       "atexit.register",
+      "concurrent.interpreters.create()|get_current()|get_main().call|call_in_thread",
+      "_interpreters.call|run_func",
+      "sys.set_lazy_imports_filter",
       "functools.reduce",
       "operator.call"),
   TYPE_CHECKING("typing|typing_extensions.TYPE_CHECKING");
@@ -138,7 +150,7 @@ enum WatchedApi {
 
   /// Whether the name is a watched function or a prefix of one, such as `os` for `os.system`.
   static boolean leadsToApi(String name) {
-    return PREFIXES.contains(name);
+    return PREFIXES.contains(withoutSuffix(name, ".resolve"));
   }
 
   /// Returns the canonical name of a module that has aliases.
@@ -149,8 +161,13 @@ enum WatchedApi {
       case "six.moves.urllib" -> "urllib";
       case "six.moves.urllib.request" -> "urllib.request";
       case "six.moves.builtins", "builtins.__builtins__" -> "builtins";
-      default -> name;
+      // The result of `__lazy_import__` stands for its module, which `resolve()` returns.
+      default -> withoutSuffix(name, ".resolve()");
     };
+  }
+
+  private static String withoutSuffix(String name, String suffix) {
+    return name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name;
   }
 
   /// Returns the unqualified names of this constant's functions, such as `b64decode`.

@@ -26,7 +26,7 @@ final class PythonContent {
   private static final int MAX_TYPE_PARAMETER_TOKENS = 500;
   private static final Set<String> STATEMENT_KEYWORDS = Set.of("for", "while", "with");
   private static final Set<String> CODE_RUNNING_NAMES =
-      Set.of("exec", "__import__", "open", "print");
+      Set.of("exec", "__import__", "__lazy_import__", "open", "print");
 
   private PythonContent() {}
 

@@ -506,6 +506,14 @@ class WheelToSdistComparerTest {
   }
 
   @Test
+  void rejectsTemplateThatImportsASubstitutedName() throws IOException {
+    sdistFiles.put("src/tool/config.py.in", "x = __lazy_import__('@NAME@')\n");
+    assertFinding(FindingType.ADDED_FILE, "tool/config.py", "x = __lazy_import__('other')\n");
+    sdistFiles.put("src/tool/config.py.in", "x = str('@NAME@')\n");
+    addAndAssertAccepted("tool/config.py", "x = str('other')\n");
+  }
+
+  @Test
   void detectsCodeInjectedIntoNamespacePackagePthFile() throws IOException {
     String path = "tool-1.0-py3.12-nspkg.pth";
     String validContent =

@@ -27,6 +27,12 @@ class PythonImportScannerTest {
   }
 
   @Test
+  void findsCallOfLazyImportFunction() throws IOException {
+    assertThat(scanModule("__lazy_import__('tests')\n").mayImport("tests", "test", _ -> false))
+        .isTrue();
+  }
+
+  @Test
   void findsWildcardImport() throws IOException {
     assertThat(scanModule("from _version import *\n").isImportedByAnotherFile("_version.py"))
         .isTrue();
