@@ -66,6 +66,11 @@ public record PythonVersionName(String version, boolean freeThreaded) {
     return secondDot < 0 ? version : version.substring(0, secondDot);
   }
 
+  /// Whether this Python's minor version is later than `minor`, such as `3.14`.
+  public boolean isAfter(String minor) {
+    return OLDEST_FIRST.compare(languageVersion(), minor) > 0;
+  }
+
   /// Returns the version without its patch number. For example, `3.14.2t` becomes `3.14t`.
   public String minor() {
     return new PythonVersionName(languageVersion(), freeThreaded).toString();

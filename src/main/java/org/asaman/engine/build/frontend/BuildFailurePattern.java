@@ -21,8 +21,8 @@ import org.asaman.formats.resource.ClasspathResources;
 /// because some tools wrap their messages.
 ///
 /// @param kind the type of error, such as `header` for a missing C header
-/// @param argument a detail for the hint, such as the header's name. It may contain `$1`, the
-///   regex's first capture group
+/// @param argument a detail for the hint, such as the header's name. It may contain `$1` and `$2`,
+///   the regex's capture groups
 record BuildFailurePattern(String kind, Pattern regex, String argument) {
   static final List<BuildFailurePattern> ALL =
       ClasspathResources.lines("engine/frontend/log-causes.tsv")
@@ -69,16 +69,22 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   BuildFailureHint createHint(
       Matcher match, List<String> log, int lineIndex, BuildFixAdvisor advisor) {
     String capturedText = match.groupCount() > 0 ? match.group(1) : "";
-    String expandedArgument =
-        match.groupCount() > 0 ? argument.replace("$1", capturedText) : argument;
+    String expandedArgument = argument;
+    for (int group = match.groupCount(); group > 0; group--) {
+      expandedArgument = expandedArgument.replace("$" + group, match.group(group));
+    }
+    // The match may start in the line after `lineIndex`.
+    String matchedLine =
+        log.get(match.start() > log.get(lineIndex).length() ? lineIndex + 1 : lineIndex);
     return switch (kind) {
       case "do" -> BuildFailureHint.of(parseDiagnosis(capturedText), Optional.empty());
       case "requires" -> advisor.buildRequirements().suggestBuildRequirement(expandedArgument);
       case "bound" -> advisor.buildRequirements().suggestVersionBound(Requirement.parse(argument));
-      case "cython" ->
-          advisor.cythonModules().get().contains(capturedText)
-              ? advisor.buildRequirements().suggestVersionBound(Requirement.parse(argument))
-              : BuildFailureHint.UNKNOWN;
+      case "api" -> advisor.pythonSupport().explainApiError(expandedArgument, matchedLine);
+      case "assigns" -> advisor.pythonSupport().explainAssignment(capturedText, argument);
+      case "gil" -> advisor.pythonSupport().explainNeedsGil(argument);
+      case "pyo3" -> advisor.pythonSupport().explainOldPyo3(capturedText);
+      case "cython" -> advisor.pythonSupport().suggestNewerCython(matchedLine);
       case "crates" -> advisor.explainOutdatedCargoLock(capturedText);
       case "older" -> advisor.systemPackages().suggestOlderProgram(argument);
       case "removed" -> advisor.pythons().explainRemovedFeature(capturedText, argument);
@@ -94,12 +100,7 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
           advisor.explainDownload(
               expandedArgument, BuildHints.hermeticUpgrade("to fetch Meson's .wrap downloads"));
       case "file" -> advisor.explainMissingFile(capturedText);
-      case "variable" ->
-          advisor.explainUnsetVariable(
-              capturedText,
-              argument.isEmpty()
-                  ? Message.of("the build needs the environment variable " + capturedText)
-                  : parseDiagnosis(capturedText));
+      case "variable" -> advisor.explainUnsetVariable(capturedText);
       case "version" -> advisor.suggestVersionOverride();
       case "strict" ->
           advisor.suggestCompilerFlags(

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,6 +11,7 @@ import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
@@ -22,8 +22,8 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Suggests package settings that may fix a failed build. It holds the facts about that build, and
-/// delegates some suggestions to [SystemPackageAdvisor], [BuildRequirementAdvisor] and
-/// [BuildPythonAdvisor].
+/// delegates some suggestions to [SystemPackageAdvisor], [BuildRequirementAdvisor],
+/// [BuildPythonAdvisor] and [PythonSupportAdvisor].
 ///
 /// The build log is untrusted, so a setting that `--fix` saves never quotes the log. Suggested
 /// packages come only from asaman's built-in tables or the application's dependencies.
@@ -31,9 +31,9 @@ import org.asaman.formats.resource.ClasspathResources;
 /// @param environment the environment variables already configured for the build
 /// @param declaredRequirements the package's `build-system.requires`
 /// @param applicationPackages the application's dependencies, each with its allowed versions
+/// @param python the Python that ran the build
 /// @param olderPythons the values of `build-python` that could build this package, oldest first
 /// @param installed the conda-forge packages and files that the build already had
-/// @param cythonModules lists the names of the source's `.pyx` files, without directory and suffix
 record BuildFixAdvisor(
     Release release,
     PackageBuildConfig config,
@@ -42,9 +42,10 @@ record BuildFixAdvisor(
     BuildToolSource toolSource,
     DistroPackageLookup distro,
     Map<ProjectName, VersionSpecifierSet> applicationPackages,
+    PythonVersionName python,
     List<String> olderPythons,
     InstalledCondaPackages installed,
-    Supplier<Set<String>> cythonModules) {
+    Supplier<CythonSources> cythonSources) {
   /// Python's default compiler flags. When asaman suggests a `CFLAGS` value to the user, it must
   /// include these flags, because setuptools drops them once `CFLAGS` is set.
   static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
@@ -78,6 +79,10 @@ record BuildFixAdvisor(
 
   BuildPythonAdvisor pythons() {
     return new BuildPythonAdvisor(this);
+  }
+
+  PythonSupportAdvisor pythonSupport() {
+    return new PythonSupportAdvisor(this);
   }
 
   boolean usesCondaForge() {
@@ -210,13 +215,13 @@ record BuildFixAdvisor(
   }
 
   /// Returns the hint for an environment variable that the build requires.
-  BuildFailureHint explainUnsetVariable(String name, Message diagnosis) {
+  BuildFailureHint explainUnsetVariable(String name) {
     if (environment.containsKey(name)) {
       return new BuildFailureHint(Optional.empty(), Optional.empty(), /* isAlreadyApplied= */ true);
     }
     String purpose = "to set the variable (builds ignore those of your shell)";
     Hint hint = settingHint(purpose, "environment", Map.of(name, "VALUE"));
-    return BuildFailureHint.of(diagnosis.withHints(hint), Optional.empty());
+    return BuildFailureHint.of("the build needs the environment variable " + name, hint);
   }
 
   /// Suggests setting the version explicitly, for a backend that failed to read it from git.

@@ -39,6 +39,12 @@ public final class BuildHints {
 
   private BuildHints() {}
 
+  /// Suggests a Python, such as `3.14` or `3.14t`, on which a failed build does not have its error.
+  /// A sync replaces this hint with a command that fits the project.
+  public static Hint otherPython(String python) {
+    return Hint.of("or build for Python %s with `--python %s`".formatted(python, python));
+  }
+
   /// Returns [#SOURCES_TEMPLATE] with one placeholder filled in.
   public static List<Map<String, Object>> sourcesWith(String key, String value) {
     return List.of(PackageBuildConfig.mergeMaps(SOURCES_TEMPLATE.getFirst(), Map.of(key, value)));

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,10 +20,8 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SourceTextFileReader;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -91,20 +88,11 @@ public record BuildLogReporter(
                 : source.isFolder() ? BuildToolSource.PROJECT : BuildToolSource.PACKAGE,
             distro.get(),
             applicationPackages.get(),
+            system.python().name(),
             olderPythons(source),
             new InstalledCondaPackages(
                 condaPackages, () -> system.rootfs(source.pins()).map(RootfsProgramRunner::rootfs)),
-            new Lazy<>(() -> listCythonModules(source))));
-  }
-
-  private Set<String> listCythonModules(SourcePackage source) {
-    Set<String> modules = new HashSet<>();
-    source.readTextFiles(
-        new SourceTextFileReader(
-            path -> path.endsWith(".pyx"),
-            (path, _) -> modules.add(ArchiveMemberPaths.fileName(path).replace(".pyx", ""))),
-        store);
-    return modules;
+            new Lazy<>(() -> CythonSources.read(source, store))));
   }
 
   /// Returns the package's release. For a project directory, replaces the placeholder name with the

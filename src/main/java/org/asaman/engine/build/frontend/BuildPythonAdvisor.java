@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.formats.config.PythonVersionName;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
@@ -24,10 +23,8 @@ record BuildPythonAdvisor(BuildFixAdvisor build) {
         build.olderPythons().stream()
             .filter(python -> PythonVersionName.OLDEST_FIRST.compare(python, lastPython) <= 0)
             .toList();
-    Hint hint =
-        Hint.of("use a newer version of the package, or pass an older Python with `--python`");
     return pythons.isEmpty()
-        ? BuildFailureHint.of(message, hint)
+        ? build.pythonSupport().explainTooNew(message, lastPython)
         : suggestBuildPython(message, preferredPython(pythons).orElse(pythons.getFirst()));
   }
 

@@ -65,7 +65,7 @@ record BuildRequirementAdvisor(BuildFixAdvisor build) {
   }
 
   /// Whether the build always installs a package with this module's name.
-  private boolean isDeclared(String module) {
+  boolean isDeclared(String module) {
     return build.config().buildRequires().orElse(build.declaredRequirements()).stream()
         .filter(text -> !text.contains(";"))
         .map(Requirement::parse)

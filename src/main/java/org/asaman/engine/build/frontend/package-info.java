@@ -25,7 +25,8 @@
 /// the share of the processors that `processors.py` receives.
 ///
 /// After a failure, [BuildLog] finds the error that stopped the build, [BuildFailurePattern]
-/// recognizes a cause, and [BuildFixAdvisor] suggests settings.
+/// recognizes a cause, and [BuildFixAdvisor] suggests settings. [CApiChange] knows what each Python
+/// removed from its C API, so that an error in a package's own code is not blamed on the Python.
 ///
 /// [UnoptimizedBuildDetector] uses the [CompilerCommands] in a log to notice that a variable such
 /// as `CFLAGS` has turned off optimization.

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
@@ -41,9 +42,10 @@ final class BuildFailureExplanationTest {
             toolSource,
             distro,
             Map.of(),
+            PythonVersionName.of("3.15"),
             List.of(),
             InstalledCondaPackages.NONE,
-            () -> Set.of("speedups")));
+            () -> new CythonSources(Set.of("speedups"), Set.of())));
   }
 
   @Test

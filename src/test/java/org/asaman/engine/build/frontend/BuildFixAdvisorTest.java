@@ -12,6 +12,7 @@ import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
@@ -57,9 +58,10 @@ final class BuildFixAdvisorTest {
                     BuildFixAdvisor.BuildToolSource.PACKAGE,
                     DistroPackageLookup.CONDA_FORGE,
                     applicationPackages,
+                    PythonVersionName.of("3.15"),
                     olderPythons,
                     InstalledCondaPackages.NONE,
-                    () -> Set.of("speedups")))
+                    () -> new CythonSources(Set.of("speedups"), Set.of())))
             .hint();
     assertThat(hint.diagnosis().map(Message::oneLine).orElse("")).doesNotContain("...");
     return hint.suggestedSettings();
@@ -117,9 +119,10 @@ final class BuildFixAdvisorTest {
             BuildFixAdvisor.BuildToolSource.PACKAGE,
             DistroPackageLookup.CONDA_FORGE,
             Map.of(DEMO_RELEASE.name(), VersionSpecifierSet.ANY),
+            PythonVersionName.of("3.15"),
             List.of("3.11"),
             InstalledCondaPackages.NONE,
-            () -> Set.of("speedups"));
+            () -> new CythonSources(Set.of("speedups"), Set.of()));
 
     assertThat(advisor.suggestVersionOverride().suggestedSettings()).isEmpty();
     assertThat(
