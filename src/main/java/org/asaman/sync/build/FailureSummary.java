@@ -21,6 +21,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.sync.plan.SyncPlan;
 
 /// The error of a failed sync: each failure once, and one suggested command for all.
@@ -81,7 +82,13 @@ record FailureSummary(
   private Message adaptHints(Message error, List<PackageBuildOutcome.Failed> affected) {
     List<Hint> hints = new ArrayList<>(error.hints());
     Set<String> details = new TreeSet<>();
+    OtherPythonHintAdapter pythons =
+        new OtherPythonHintAdapter(
+            plan.request().kind().pythons(),
+            plan.project().input().requiresPython().orElse(VersionSpecifierSet.ANY),
+            new SyncCommandLine(commandLine));
     for (PackageBuildOutcome.Failed failure : affected) {
+      hints.replaceAll(hint -> pythons.adapt(hint, failedTarget(failure).python()));
       if (isFixable(failure)) {
         hints.removeIf(Hint.Snippet.class::isInstance);
       }
@@ -172,10 +179,15 @@ record FailureSummary(
             plan.request().layout().settings().packageEntries().stream()
                 .noneMatch(
                     entry -> entry.name().equals(name) && !entry.settings().patches().isEmpty()))
-        .map(name ->
-            publishedWheels.toAvoid(
-                name, failedOn.getOrDefault(name, plan.request().kind().targets().getFirst())))
+        .map(name -> publishedWheels.toAvoid(name, failedTarget(failure)))
         .filter(publishedWheels::isBuilt);
+  }
+
+  private PythonBuildTarget failedTarget(PackageBuildOutcome.Failed failure) {
+    return failure
+        .project()
+        .map(failedOn::get)
+        .orElseGet(() -> plan.request().kind().targets().getFirst());
   }
 
   /// Whether `--only-binary` is a safe suggestion for this error. It never is after a hash

@@ -28,6 +28,24 @@ record SyncCommandLine(List<String> arguments) {
     return new SyncCommandLine(command);
   }
 
+  /// Returns a copy that names exactly these Pythons.
+  SyncCommandLine withPythons(List<String> pythons) {
+    List<String> command = new ArrayList<>();
+    for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
+      String argument = rest.next();
+      if (argument.equals("--python")) {
+        rest.next();
+      } else if (!argument.startsWith("--python=")) {
+        command.add(argument);
+      }
+      if (argument.equals("--")) {
+        rest.forEachRemaining(command::add);
+      }
+    }
+    return new SyncCommandLine(command)
+        .with(pythons.stream().flatMap(python -> Stream.of("--python", python)).toList());
+  }
+
   SyncCommandLine withOnlyBinary(List<OnlyBinaryOptionValue> entries) {
     return withoutNoBinary(entries)
         .with(
