@@ -2,7 +2,7 @@ version: 2
 build:
   os: ubuntu-24.04
   tools:
-    python: "3.13"
+    python: "3.15"
 python:
   install:
     - requirements: docs/requirements.txt

@@ -63,7 +63,8 @@ class Content:
             files = sorted(self.files.glob(name + "-*"))
             links = (link % (f.name, hashlib.sha256(f.read_bytes()).hexdigest(), f.name) for f in files)
             (page / "index.html").write_text("<!doctype html>\n" + "<br>\n".join(links))
-        (work / "index/simple/index.html").write_text("<!doctype html>\n" + "".join("<a href='%s/'>%s</a>" % (n, n) for n in ("small", "large", "wide")))
+        projects = "".join("<a href='%s/'>%s</a>" % (n, n) for n in ("small", "large", "wide"))
+        (work / "index/simple/index.html").write_text("<!doctype html>\n" + projects)
         (work / "index/files").symlink_to(self.files)
         handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=work / "index")
         handler.log_message = http.server.SimpleHTTPRequestHandler.log_message = lambda *_: None

@@ -31,7 +31,7 @@ from bench.hermetic.hermetic import CHECKOUT, SCRIPT_DIR, create_dir_with_requir
 from bench.measure import Figures, in_turn, table
 
 ASAMAN_ARM_OPTIONS = "--platform linux-aarch64 --python 3.11 --no-hash".split()
-UV_ARM_OPTIONS = "--python /usr/bin/python3 --python-version 3.11 --python-platform aarch64-manylinux_2_36 --native-tls".split()
+UV_ARM_OPTIONS = "--python /usr/bin/python3 --python-version 3.11 --python-platform aarch64-manylinux_2_36 --system-certs".split()
 # This table selects the tests to run for each package.
 # It selects only a few of cffi's test files, because the others need a compiler that runs on Arm.
 # numpy's tests are inside the installed package, so pytest needs --pyargs to find them.

@@ -175,7 +175,7 @@ def compare_asaman_and_uv_build_speed(asaman: Path, folder: Path) -> None:
     """Times asaman and uv as they build four small packages for the first time."""
     project_dir = folder / "cost"
     asaman_build = [asaman, "build", "--hermetic", "--python", "3.15", "--no-hash", "--cache-dir", "cache"]
-    uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
+    uv_install = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--system-certs", "--no-binary", ":all:", "-r", "requirements.txt",
                   "--python", "3.15", "--target", "target", "--cache-dir", "uv"]
 
     def delete_paths_then_time_command(command: Sequence[object], requirements: str, paths_to_delete: str, _run: int) -> Figures:

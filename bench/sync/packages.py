@@ -53,7 +53,7 @@ def build_package_and_check_that_it_imports(asaman: Path, project: Path, release
     """Builds one release with `asaman sync`, checks that `module` can be imported, and returns the result as a Markdown table row."""
     uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     project.mkdir(parents=True, exist_ok=True)
-    compile_command = [str(uv), "pip", "compile", "-", "--native-tls", "--python-version", "3.15", "--generate-hashes", "-qo", "requirements.txt"]
+    compile_command = [str(uv), "pip", "compile", "-", "--system-certs", "--python-version", "3.15", "--generate-hashes", "-qo", "requirements.txt"]
     subprocess.run(compile_command, cwd=project, input=release, text=True, check=True)
     dependencies = set(re.findall(r"(?m)^([\w-]+)==", (project / "requirements.txt").read_text())) - {release.partition("==")[0]}
     runs = [run_asaman(asaman, project, ["sync", "--python", "3.15", *(f"--only-binary={name}" for name in sorted(dependencies))], minutes)]

@@ -172,7 +172,7 @@ def compare_first_install_time_of_asaman_uv_and_pixi(asaman: Path, folder: Path)
         (project / "requirements.txt").write_text("".join(f"{name}=={version}\n" for name, version in pins.items()))
         (project / "pixi").mkdir(exist_ok=True)
         (project / "pixi/pixi.toml").write_text(generate_pixi_toml_for_pinned_packages(pins, conda_packages))
-        uv_args = f"pip install --native-tls --no-deps --no-binary {','.join(pins)} -r requirements.txt --python 3.15 --target target"
+        uv_args = f"pip install --system-certs --no-deps --no-binary {','.join(pins)} -r requirements.txt --python 3.15 --target target"
         figures = in_turn(3, {
             f"{sample}: uv": partial(measure_command_with_empty_cache, project, [uv, *uv_args.split()], "target"),
             f"{sample}: pixi": partial(measure_command_with_empty_cache, project / "pixi", ["pixi", "install"], ".pixi pixi.lock"),

@@ -33,8 +33,8 @@
 /// - A function's alignment above 16 bytes, which matters to code that stores a tag in an address.
 /// - Which library must supply a versioned import. With the wrong one, the library fails to load.
 ///
-/// The table "What may differ" in bench/machine-code.md lists the main fields that may
-/// differ, and `ElfByteMutationTest` reads it. The following differences are allowed too:
+/// The table "What may differ" in bench/machine-code.md lists the main fields that may differ, and
+/// `ElfByteMutationTest` reads it. The following differences are allowed too:
 ///
 /// - The value under a relocation may be zero or the addend, because the loader overwrites it.
 /// - The published library may list other parts of glibc, if none changes its load order relative

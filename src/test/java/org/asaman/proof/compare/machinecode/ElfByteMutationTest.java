@@ -111,8 +111,8 @@ final class ElfByteMutationTest {
   }
 
   /// Describes the ELF field that contains the byte at `offset`. If the comparison ignores that
-  /// field on purpose, returns the field's name in `bench/machine-code.md`, such as `build
-  /// ID`. Otherwise returns the byte's location and its new `value`.
+  /// field on purpose, returns the field's name in `bench/machine-code.md`, such as `build ID`.
+  /// Otherwise returns the byte's location and its new `value`.
   private static String describeMutatedField(
       ElfMemoryImage image, ElfSectionsAndSymbols sections, int offset, int value) {
     if (offset == 7 && (value == 0 || value == 3)) {
