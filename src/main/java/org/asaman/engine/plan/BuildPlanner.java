@@ -546,6 +546,7 @@ public record BuildPlanner(
   }
 
   private BuildPlan selectInputs(BuildRequest request, TargetSystem system) {
+    inputFiles.requireSupportToBuild(request.requirements(), system.python().markers());
     return createBasePlan(
         request,
         system,

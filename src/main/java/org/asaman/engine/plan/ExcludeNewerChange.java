@@ -11,8 +11,8 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.config.DependencyCooldown;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.requirements.DependencyCooldown;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 

@@ -217,6 +217,13 @@ public final class ParsedProjectFileCache {
     return configs.get(file, () -> UnixFileOwnership.readConfigBeside(file));
   }
 
+  /// Throws if the packages are selected for building, and a lock is limited to other systems.
+  void requireSupportToBuild(List<Path> paths, Map<String, String> markers) {
+    paths.stream()
+        .filter(path -> !selection.forInstall() && DependencyFileReader.isLock(path))
+        .forEach(path -> parse(path).requireSupportFor(markers));
+  }
+
   /// Selects the requirements that match `markers`. Hashes are optional unless the file has
   /// `--require-hashes`.
   public InterpreterFilteredRequirements selectAllowingUnhashed(

@@ -17,13 +17,24 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param table the TOML table that declares the dependency, used to locate errors
 /// @param condition takes the PEP 508 marker values, and returns true if the dependency applies
 /// @param optional true if only an extra needs the dependency
+/// @param requirement the dependency, if it is written as a PEP 508 requirement
 record DependencyEdge(
     TomlTableReader table,
     ProjectName name,
     Collection<String> extras,
     Predicate<Version> versionConstraint,
     Predicate<Map<String, String>> condition,
-    boolean optional) {
+    boolean optional,
+    Optional<Requirement> requirement) {
+  DependencyEdge(
+      TomlTableReader table,
+      ProjectName name,
+      Collection<String> extras,
+      Predicate<Version> versionConstraint,
+      Predicate<Map<String, String>> condition,
+      boolean optional) {
+    this(table, name, extras, versionConstraint, condition, optional, Optional.empty());
+  }
 
   /// Parses a PEP 508 requirement, or PDM's `-e URL#egg=NAME`.
   static DependencyEdge parse(TomlTableReader table, String text) {
@@ -38,13 +49,23 @@ record DependencyEdge(
           requirement.extras(),
           requirement.specifier()::contains,
           markers -> evaluateIgnoringExtras(table, requirement.marker(), markers),
-          /* optional= */ false);
+          /* optional= */ false,
+          Optional.of(requirement));
     } catch (IllegalArgumentException e) {
       throw table.error(
           "dependencies",
           "invalid dependency: " + e.getMessage(),
           Hint.of("regenerate the lock file with a newer version of the tool that wrote it"));
     }
+  }
+
+  /// Like `condition`, but evaluates the marker as the tool that wrote the lock does.
+  boolean appliesTo(Map<String, String> markers, MarkerDialect dialect) {
+    return requirement
+        .map(written ->
+            evaluateIgnoringExtras(
+                table, written.marker().map(marker -> dialect.interpret(marker, markers)), markers))
+        .orElseGet(() -> condition.test(markers));
   }
 
   static List<DependencyEdge> parseAll(TomlTableReader table, String key) {

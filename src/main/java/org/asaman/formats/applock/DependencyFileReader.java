@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -91,15 +94,23 @@ public record DependencyFileReader(
       return lock.orElse(null) instanceof UvLock uvLock && uvLock.hasConflictingMembers();
     }
 
-    /// Returns true if the lock covers the platform that `markers` describes. A `uv.lock` can be
-    /// limited to some platforms with uv's `environments` setting.
-    public boolean supportsEnvironment(Map<String, String> markers) {
-      List<Marker> supportedMarkers =
-          lock.orElse(null) instanceof UvLock uvLock
-              ? uvLock.root().parseEach("supported-markers", Marker::parse)
-              : List.of();
-      return supportedMarkers.isEmpty()
-          || supportedMarkers.stream().anyMatch(marker -> marker.evaluate(markers));
+    /// Throws unless the lock covers the Python and the platform that `markers` describes.
+    ///
+    /// @param otherHints what the command offers, apart from locking again
+    public void requireSupportFor(Map<String, String> markers, Hint... otherHints) {
+      if (lock.isPresent() && !lock.get().supports(markers)) {
+        throw AsamanException.badFile(
+            file,
+            Message.of("its packages are not locked for this system")
+                .withCause(
+                    "none of its environments is Python %s on %s %s"
+                        .formatted(
+                            markers.get("python_version"),
+                            markers.get("platform_system"),
+                            markers.get("platform_machine")))
+                .withHints(PackageManager.ownerOf(file).lockAdapter().addSystemHint())
+                .withHints(otherHints));
+      }
     }
 
     /// Returns true for a `uv.lock` made with `override-dependencies`. Such a lock may pin versions
@@ -123,6 +134,18 @@ public record DependencyFileReader(
     /// requirements files, which may have been exported from a lock without its overrides.
     public boolean showsOverrides() {
       return lock.filter(contents -> !(contents instanceof PylockToml)).isPresent();
+    }
+
+    /// Returns the packages that require one of `names`, according to the `# via` comments of a
+    /// requirements file. Returns empty if one of the names has no such comment.
+    public Optional<Set<ProjectName>> findDependentsOf(Set<ProjectName> names) {
+      Map<ProjectName, List<String>> sources = PipCompileOutputReader.read(file).readViaComments();
+      return Optional.of(
+              names.stream()
+                  .flatMap(name -> sources.getOrDefault(name, List.of()).stream())
+                  .flatMap(source -> ProjectName.tryParse(source).stream())
+                  .collect(Collectors.toSet()))
+          .filter(_ -> sources.keySet().containsAll(names));
     }
 
     public Optional<VersionSpecifierSet> requiresPython() {
@@ -160,11 +183,38 @@ public record DependencyFileReader(
     problems.addAll(parsedFile.problems());
     return parsedFile
         .requirements()
+        .map(this::includeWhatUvInstalls)
         .map(requirements ->
             selection.forInstall() ? requirements.markInvalidLines(markers.get()) : requirements)
         .orElseGet(() ->
             new LockedPackageSelector(parsedFile.file(), parsedFile.lock().orElseThrow(), markers)
                 .select(selection, problems));
+  }
+
+  /// Removes each marker that is false for pip and true for uv, if uv wrote the file. A
+  /// verification always does that, because either tool may install the file.
+  private RequirementsFile includeWhatUvInstalls(RequirementsFile file) {
+    Predicate<RequirementLine> isOnlyForUv =
+        line -> line.target().marker().filter(this::holdsOnlyForUv).isPresent();
+    if (file.lines().stream().noneMatch(isOnlyForUv)
+        || !(selection.forInstall() || PipCompileOutputReader.read(file.path()).isCompiledByUv())) {
+      return file;
+    }
+    return new RequirementsFile(
+        file.path(),
+        file.files(),
+        file.lines().stream()
+            .map(line -> isOnlyForUv.test(line) ? line.withoutMarker() : line)
+            .toList(),
+        file.constraints(),
+        file.optionLines());
+  }
+
+  private boolean holdsOnlyForUv(Marker marker) {
+    Map<String, String> environment = markers.get();
+    return ExceptionTranslator.tryParse(
+            () -> MarkerDialect.TEXT.holds(marker, environment) && !marker.evaluate(environment))
+        .orElse(false);
   }
 
   /// Filters a file's requirements by group, extra and platform. The result also lists the packages

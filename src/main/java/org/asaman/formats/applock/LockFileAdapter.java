@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
@@ -96,7 +97,7 @@ public abstract class LockFileAdapter {
   /// Checks that a `pylock.toml` satisfies the project's declared dependencies, and adds the
   /// differences to `lockCheck`. Skips a file such as `pylock.dev.toml`, which may list only some
   /// of the dependencies.
-  public void comparePylock(Path file, OutdatedLockCheck lockCheck) {
+  void comparePylock(Path file, TomlTableReader root, OutdatedLockCheck lockCheck) {
     if (file.endsWith("pylock.toml") && !PipCompileOutputReader.read(file).isPartial()) {
       lockCheck
           .readPyproject(file)
@@ -146,6 +147,21 @@ public abstract class LockFileAdapter {
   ///
   /// @param python the project's minor version, such as `3.12`
   public abstract List<Hint> updateLockHints(Path lock, String python);
+
+  /// Returns how the package manager evaluates the markers of a `pylock.toml`.
+  MarkerDialect markerDialect() {
+    return MarkerDialect.STANDARD;
+  }
+
+  /// Returns the packages of a `pylock.toml` that the package manager's settings leave out.
+  Set<ProjectName> listExcluded(Path lock, GroupAndExtraSelection selection) {
+    return Set.of();
+  }
+
+  /// Says how to lock for a system that the lock leaves out.
+  Hint addSystemHint() {
+    return Hint.of("regenerate the lock file for this system, with the tool that wrote it");
+  }
 
   /// Returns a hint that tells the user how to pin `releases` in the lock again, to undo an update.
   ///

@@ -47,9 +47,8 @@ record LockMarkerEvaluator(
   }
 
   private List<Set<Assignment>> solveComparison(Marker.Comparison comparison) {
-    String variable =
-        (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
-    String name = (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
+    String variable = comparison.variable();
+    String name = comparison.literal();
     if (!selectableNames.getOrDefault(variable, Set.of()).contains(name)) {
       return TomlLockEntryParser.evaluateMarker(table, comparison, markers, selectableNames)
           ? ALWAYS_TRUE

@@ -36,6 +36,7 @@ final class OldLockDependencyWalker {
       PyprojectDependencies project,
       Map<ProjectName, List<TomlTableReader>> packages,
       BiFunction<TomlTableReader, String, List<DependencyEdge>> edges,
+      MarkerDialect dialect,
       Map<String, String> markers) {
     DependencyWalkResult findReachable(List<DependencyEdge> roots) {
       OldLockDependencyWalker resolver = new OldLockDependencyWalker(this, VersionStrategy.HIGHEST);
@@ -75,7 +76,7 @@ final class OldLockDependencyWalker {
       boolean pickHighest = pendingEdges.isEmpty();
       DependencyEdge edge = (pickHighest ? deferredEdges : pendingEdges).remove();
       try {
-        if (edge.condition().test(graph.markers())) {
+        if (edge.appliesTo(graph.markers(), graph.dialect())) {
           follow(edge, pickHighest);
         }
       } catch (AsamanException e) {

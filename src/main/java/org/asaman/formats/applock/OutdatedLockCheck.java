@@ -24,6 +24,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Checks if a lock such as `uv.lock` is out of date with its manifest, such as `pyproject.toml`.
@@ -32,7 +33,8 @@ public final class OutdatedLockCheck {
   private final Path lockFile;
   private final List<RequirementLine> lockedRequirements;
   private final Map<String, String> markers;
-  private final Supplier<List<Path>> workspaceFolders;
+  private final Supplier<UvProjectConfig> uvConfig;
+  private final MarkerComparer markerComparer;
 
   /// The declared dependencies that no locked version satisfies.
   private final Set<String> unmetDependencies = new LinkedHashSet<>();
@@ -57,25 +59,67 @@ public final class OutdatedLockCheck {
 
   /// Compares a lock file such as `uv.lock` with the project's declared dependencies.
   ///
-  /// @param workspaceFolders the member folders from `[tool.uv.workspace]`
+  /// @param uvConfig is called only for a lock of uv
+  /// @throws AsamanException if a setting that decides the result cannot be read
   public OutdatedLockCheck(
       DependencyFileReader.ParsedFile input,
       Map<String, String> markers,
-      Supplier<List<Path>> workspaceFolders) {
+      Supplier<UvProjectConfig> uvConfig) {
     this.lockFile = input.file();
     this.lockedRequirements = input.allEntries();
     this.markers = markers;
-    this.workspaceFolders = workspaceFolders;
+    this.uvConfig = uvConfig;
+    this.markerComparer =
+        new MarkerComparer(input.requiresPython().orElse(VersionSpecifierSet.ANY));
     try {
       input
           .lock()
           .ifPresentOrElse(
               lock -> lock.compareWithManifest(input.file(), this),
               () -> compareCompiledRequirements(input.file()));
-    } catch (AsamanException | IllegalArgumentException _) {
-      // Skip the check instead of failing. The project may use a non-standard requirement that its
-      // package manager accepts but asaman cannot parse.
-      detectableChanges = DetectableChanges.NOTHING;
+    } catch (AsamanException e) {
+      throw unreadable(ProblemFormatter.message(e.problem()), e);
+    } catch (IllegalArgumentException e) {
+      throw unreadable(Message.of(String.valueOf(e.getMessage())), e);
+    }
+  }
+
+  private AsamanException unreadable(Message cause, RuntimeException error) {
+    Message message =
+        Message.of("cannot tell whether the lock file is up to date")
+            .withCause(cause.withoutHints())
+            .withHints(
+                Hint.of("correct that entry. If your package manager accepts it, upgrade asaman"));
+    return new AsamanException(new Problem.BadFile(lockFile.toString(), message), error);
+  }
+
+  /// Checks a lock whose tool stores a hash of the manifest.
+  ///
+  /// @param hashMatches empty if the manifest or the stored hash is missing
+  /// @param comparePackages compares the locked packages with the declared dependencies. That names
+  ///   what has changed, and also finds packages that somebody has added to the lock by hand
+  void compareHash(Optional<Boolean> hashMatches, Runnable comparePackages) {
+    if (hashMatches.isEmpty()) {
+      comparePackages.run();
+      return;
+    }
+    try {
+      comparePackages.run();
+    } catch (AsamanException _) {
+      // The hash also covers a requirement that only the lock's own tool can parse.
+    }
+    detectableChanges = DetectableChanges.ALL;
+    if (!hashMatches.get()) {
+      changedSettings.add("its dependencies or their settings");
+    }
+  }
+
+  /// Compares the manifest's requirements with their copy in the lock.
+  void compare(List<RecordedRequirement> recorded, List<Requirement> declared) {
+    for (ProjectName name : RecordedRequirement.findChanged(recorded, declared, markerComparer)) {
+      boolean isDeclared =
+          declared.stream().anyMatch(requirement -> requirement.name().equals(name));
+      (isDeclared ? unmetDependencies : unneededPackages).add(name.value());
     }
   }
 
@@ -204,12 +248,16 @@ public final class OutdatedLockCheck {
     }
   }
 
+  MarkerComparer markerComparer() {
+    return markerComparer;
+  }
+
   Map<String, String> markers() {
     return markers;
   }
 
-  List<Path> workspaceFolders() {
-    return workspaceFolders.get();
+  UvProjectConfig readUvConfig() {
+    return uvConfig.get();
   }
 
   /// Declares that only some kinds of changes to the project can be detected. For example, the

@@ -76,9 +76,12 @@ public enum PackageManager {
   /// as its main lock file. For example, returns empty for uv, whose main lock file is always
   /// `uv.lock`.
   static Optional<PackageManager> ofPylockCreator(String createdBy) {
-    return find(manager ->
-        manager.lockAdapter().canUsePylockAsMainLock()
-            && manager.executableName().equals(createdBy));
+    return ofExecutableName(createdBy)
+        .filter(manager -> manager.lockAdapter().canUsePylockAsMainLock());
+  }
+
+  static Optional<PackageManager> ofExecutableName(String name) {
+    return find(manager -> manager.executableName().equals(name));
   }
 
   /// Detects the format of an application's lock file by its name, such as `uv.lock`. Piped input

@@ -30,6 +30,12 @@ interface ParsedLockFile {
 
   Optional<VersionSpecifierSet> requiresPython();
 
+  /// Returns false if the lock is limited to other systems, as by uv's setting `environments`. Its
+  /// tool then refuses to install it.
+  default boolean supports(Map<String, String> markers) {
+    return true;
+  }
+
   /// Compares the lock with its manifest, such as `pyproject.toml`, and adds the differences to
   /// `lockCheck`.
   void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck);

@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -22,18 +21,37 @@ import org.asaman.formats.toml.TomlTableReader;
 /// the extras are read from `pyproject.toml`.
 record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entries)
     implements ParsedLockFile {
-  private static final String DEFAULT_GROUP = "default";
+  static final String DEFAULT_GROUP = "default";
   private static final List<String> DIRECT_SOURCE_KEYS =
       List.of("git", "hg", "svn", "bzr", "url", "path");
+  private static final KnownLockKeys KNOWN_KEYS =
+      new KnownLockKeys(
+          Map.of(
+              "",
+              "metadata package",
+              "metadata",
+              "groups strategy lock_version content_hash targets lock_inputs",
+              "metadata.targets",
+              "requires_python platform implementation gil_disabled",
+              "package",
+              "name version extras requires_python summary groups marker dependencies files"
+                  + " editable ref revision subdirectory "
+                  + String.join(" ", DIRECT_SOURCE_KEYS),
+              "package.files",
+              "file url hash"));
 
   static PdmLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
     String version = metadata.string("lock_version");
-    if (!version.matches("3(\\.[0-9.]+)?|4(\\.[0-5](\\.[0-9]+)?)?")) {
+    // PDM itself refuses a lock whose second number is newer, and reads one whose third number is.
+    if (!version.matches("3(\\.[0-9.]+)?|4(\\.[0-6](\\.[0-9]+)?)?")) {
       throw metadata.error(
           "lock_version",
-          "unsupported pdm.lock version " + version + " (expected 3.x to 4.5.x)",
-          Hint.of("upgrade asaman if the file is newer, or else regenerate it with `pdm lock`"));
+          "unsupported pdm.lock version " + version + " (expected 3.x to 4.6.x)",
+          KnownLockKeys.UPGRADE_HINT);
+    }
+    if (version.matches("4\\.6\\.[1-9].*")) {
+      KNOWN_KEYS.requireIn(root, "pdm.lock version " + version);
     }
     return new PdmLock(file, metadata, root.tables("package"));
   }
@@ -58,12 +76,19 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
       return findReachable(project.get(), selectedGroups, markers.get())
           .toRequirements(entries, converter);
     }
+    Set<ProjectName> excluded = PdmPyprojectSection.readExcludes(file, selection);
     return TomlLockEntryParser.convertMatching(
         entries,
         entry ->
             isInGroups(entry, selectedGroups)
+                && TomlLockEntryParser.nameIfValid(entry).filter(excluded::contains).isEmpty()
                 && TomlLockEntryParser.appliesTo(
-                    entry, entry.parseOptional("marker", Marker::parse), markers),
+                    entry,
+                    entry
+                        .parseOptional("marker", Marker::parse)
+                        .map(marker ->
+                            MarkerDialect.TEXT_UNLESS_VERSION.interpret(marker, markers.get())),
+                    markers),
         converter);
   }
 
@@ -74,12 +99,28 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   private DependencyWalkResult findReachable(
       PyprojectDependencies project, Set<String> selectedGroups, Map<String, String> markers) {
-    List<DependencyEdge> roots = new ArrayList<>(project.dependencies());
-    roots.addAll(project.groupDependencies(selectedGroups));
-    selectedGroups.forEach(name -> roots.addAll(project.extraDependencies(name)));
+    List<DependencyEdge> roots =
+        selectedGroups.stream()
+            .flatMap(name -> dependenciesOfGroup(project, name).stream())
+            .toList();
     return new OldLockDependencyWalker.Graph(
-            project, TomlLockEntryParser.groupByName(entries), PdmLock::dependenciesOf, markers)
+            project,
+            TomlLockEntryParser.groupByName(entries),
+            PdmLock::dependenciesOf,
+            MarkerDialect.TEXT_UNLESS_VERSION,
+            markers)
         .findReachable(roots);
+  }
+
+  /// Returns what the project declares for a group. To PDM, an extra is a group too.
+  private static List<DependencyEdge> dependenciesOfGroup(
+      PyprojectDependencies project, String name) {
+    return name.equals(DEFAULT_GROUP)
+        ? project.dependencies()
+        : Stream.concat(
+                project.groupDependencies(Set.of(name)).stream(),
+                project.extraDependencies(name).stream())
+            .toList();
   }
 
   /// Returns the dependencies of a `pdm.lock` entry.
@@ -157,6 +198,38 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     return ranges.size() == 1 ? Optional.of(ranges.getFirst()) : Optional.empty();
   }
 
+  @Override
+  public boolean supports(Map<String, String> markers) {
+    List<TomlTableReader> targets = metadata.tables("targets");
+    return targets.isEmpty() || targets.stream().anyMatch(target -> isTarget(target, markers));
+  }
+
+  /// Compares a target such as `platform = "macos_14_0_arm64"` with the environment. It ignores the
+  /// version of the system, about which PDM only warns.
+  private boolean isTarget(TomlTableReader target, Map<String, String> markers) {
+    String system =
+        switch (markers.getOrDefault("sys_platform", "")) {
+          case "linux" -> "(many|musl)linux";
+          case "darwin" -> "macos";
+          default -> "windows";
+        };
+    String processor =
+        markers.getOrDefault("platform_machine", "").matches("(?i)aarch64|arm64")
+            ? "(aarch64|arm64)"
+            : "(x86_64|amd64)";
+    return (requiresPython().isPresent()
+            || PoetryVersionConstraint.parse(target.optionalString("requires_python").orElse("*"))
+                .allowsPython(markers))
+        && target
+            .optionalString("platform")
+            .map(platform -> platform.matches(system + ".*_" + processor))
+            .orElse(true)
+        && target
+            .optionalString("implementation")
+            .map(name -> name.equals(markers.get("implementation_name")))
+            .orElse(true);
+  }
+
   private RequirementLine toRequirement(
       TomlTableReader entry, Optional<Marker> marker, LockFileReadMode readMode) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
@@ -180,17 +253,39 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   @Override
   public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
-    lockCheck
-        .readPyproject(lockFile)
-        .ifPresent(project -> {
-          lockCheck.checkLocked(project.dependencies(), project);
-          // A pdm.lock may deliberately omit groups and extras, so check only those that it covers.
-          for (String group : lockedGroups(Optional.of(project))) {
-            lockCheck.checkLocked(project.extraDependencies(ProjectName.normalize(group)), project);
-            lockCheck.checkLocked(project.groupDependencies(Set.of(group)), project);
-          }
-          lockCheck.checkForUnneeded(
-              project, entries, entry -> DependencyEdge.parseAll(entry, "dependencies"));
-        });
+    // Formats before 4.4.2 hash other parts of the project.
+    Optional<String> hash =
+        metadata
+            .optionalString("content_hash")
+            .filter(_ -> metadata.string("lock_version").compareTo("4.4.2") >= 0)
+            .map(text -> text.replaceFirst("^sha256:", ""));
+    new PdmOutdatedLockCheck(lockFile, lockCheck)
+        .run(metadata, hash, () -> comparePackages(lockCheck));
+  }
+
+  private void comparePackages(OutdatedLockCheck lockCheck) {
+    Optional<PyprojectDependencies> pyproject = PyprojectDependencies.readNextTo(file);
+    if (pyproject.map(PyprojectDependencies::hasDynamicDependencies).orElse(true)) {
+      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
+    }
+    pyproject.ifPresent(project -> {
+      PdmPyprojectSection section = new PdmPyprojectSection(project.root());
+      // A pdm.lock may deliberately omit groups and extras, so check only those that it covers.
+      List<String> groups = new ArrayList<>(lockedGroups(pyproject));
+      if (!metadata.has("groups")) {
+        groups.add(DEFAULT_GROUP);
+      }
+      lockCheck.checkLocked(
+          groups.stream()
+              .flatMap(group -> dependenciesOfGroup(project, group).stream())
+              .filter(edge -> !section.overrides(edge.name()))
+              .toList(),
+          project);
+      // The members of a workspace are locked although nothing requires them.
+      if (!project.root().tableAt("tool.pdm").has("workspace") && !section.hasOverrides()) {
+        lockCheck.checkForUnneeded(
+            project, entries, entry -> DependencyEdge.parseAll(entry, "dependencies"));
+      }
+    });
   }
 }

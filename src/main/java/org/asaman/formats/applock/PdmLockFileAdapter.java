@@ -7,6 +7,7 @@ import java.util.Set;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.VenvRedirect;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -30,6 +31,31 @@ final class PdmLockFileAdapter extends LockFileAdapter {
   @Override
   public Optional<String> packageModeKey() {
     return Optional.of("distribution");
+  }
+
+  @Override
+  void comparePylock(Path file, TomlTableReader root, OutdatedLockCheck lockCheck) {
+    TomlTableReader metadata = root.tableAt("tool.pdm");
+    new PdmOutdatedLockCheck(file, lockCheck)
+        .run(
+            metadata,
+            metadata.tableAt("hashes").optionalString("sha256"),
+            () -> super.comparePylock(file, root, lockCheck));
+  }
+
+  @Override
+  MarkerDialect markerDialect() {
+    return MarkerDialect.TEXT_UNLESS_VERSION;
+  }
+
+  @Override
+  Set<ProjectName> listExcluded(Path lock, GroupAndExtraSelection selection) {
+    return PdmPyprojectSection.readExcludes(lock, selection);
+  }
+
+  @Override
+  Hint addSystemHint() {
+    return Hint.of("run `pdm lock --append` with `--platform` and `--python` for this system");
   }
 
   @Override

@@ -1,6 +1,5 @@
 package org.asaman.formats.applock;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,40 +9,34 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
-import tools.jackson.core.json.JsonWriteFeature;
-import tools.jackson.databind.json.JsonMapper;
 
-/// Reads a `Pipfile`, to check that its lock is up to date.
-record Pipfile(TomlTableReader root) {
+/// Pipenv's traditional manifest, the `Pipfile`.
+record Pipfile(TomlTableReader root) implements PipenvManifest {
   private static final Set<String> NON_CATEGORY_KEYS =
       Set.of("source", "requires", "scripts", "pipfile", "pipenv", "default", "develop");
 
-  /// Produces the same text as Python's `json.dumps`, so that hashes match Pipenv's.
-  private static final JsonMapper JSON =
-      JsonMapper.builder()
-          .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
-          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-          .build();
-
-  /// Reads the `Pipfile` next to a `Pipfile.lock` or `pylock.toml`, in order to check whether that
-  /// lock is outdated. If there is no `Pipfile`, marks the check as impossible.
-  static Optional<Pipfile> readForCheck(Path lock, OutdatedLockCheck lockCheck) {
-    lockCheck.setManifestName("Pipfile");
-    Optional<Pipfile> pipfile = readNextTo(lock);
-    if (pipfile.isEmpty()) {
-      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
-    }
-    return pipfile;
+  static Optional<Pipfile> readIn(Path project) {
+    return Optional.of(project.resolve("Pipfile"))
+        .filter(FileAccessTracker::isRegularFile)
+        .map(file -> new Pipfile(TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES)));
   }
 
-  static Optional<Pipfile> readNextTo(Path lock) {
-    return Optional.of(FileAccessTracker.track(lock.resolveSibling("Pipfile")))
-        .filter(Files::isRegularFile)
-        .map(file -> new Pipfile(TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES)));
+  @Override
+  public List<TomlTableReader> sources() {
+    return root.tables("source");
+  }
+
+  @Override
+  public TomlTableReader settings() {
+    return root.tableOrEmpty("pipenv");
+  }
+
+  @Override
+  public List<TomlTableReader> packageTables() {
+    return categories().stream().filter(root::isTable).map(root::table).toList();
   }
 
   Optional<String> pythonVersion() {
@@ -68,8 +61,7 @@ record Pipfile(TomlTableReader root) {
   /// their versions and markers.
   Stream<DependencyEdge> allDependencies() {
     List<DependencyEdge> edges = new ArrayList<>();
-    for (String category : categories()) {
-      TomlTableReader packages = root.table(category);
+    for (TomlTableReader packages : packageTables()) {
       for (String name : packages.keys()) {
         List<String> extras =
             packages.isTable(name) ? packages.table(name).strings("extras") : List.of();
@@ -82,25 +74,33 @@ record Pipfile(TomlTableReader root) {
   /// Returns the hashes that Pipenv may have stored for this `Pipfile`. There are two, because only
   /// newer Pipenv versions normalize package names.
   List<String> contentHashes() {
-    return List.of(computeHash(ProjectName::normalize), computeHash(name -> name));
+    Map<String, Object> values = root.toMap();
+    Map<String, Object> meta =
+        Map.of(
+            "sources", values.getOrDefault("source", List.of()),
+            "requires", values.getOrDefault("requires", Map.of()));
+    Map<String, Map<String, Object>> packages = new TreeMap<>();
+    categories().forEach(category -> packages.put(category, root.table(category).toMap()));
+    return List.of(
+        computeHash(meta, packages, ProjectName::normalize),
+        computeHash(meta, packages, name -> name));
   }
 
-  private String computeHash(UnaryOperator<String> nameNormalizer) {
-    Map<String, Object> values = root.toMap();
-    Map<String, Object> content = new TreeMap<>(Map.of("default", Map.of(), "develop", Map.of()));
-    Object sources = values.getOrDefault("source", List.of());
-    Object requires = values.getOrDefault("requires", Map.of());
-    content.put("_meta", new TreeMap<>(Map.of("sources", sources, "requires", requires)));
-    for (String category : categories()) {
-      Map<String, Object> packages = new TreeMap<>();
-      root.table(category)
-          .toMap()
-          .forEach((name, value) -> packages.put(nameNormalizer.apply(name), value));
+  /// @param packages the entries of each category, by the package's name
+  static String computeHash(
+      Map<String, Object> meta,
+      Map<String, Map<String, Object>> packages,
+      UnaryOperator<String> nameNormalizer) {
+    Map<String, Object> content =
+        new TreeMap<>(Map.of("_meta", meta, "default", Map.of(), "develop", Map.of()));
+    packages.forEach((category, entries) -> {
+      Map<String, Object> normalized = new TreeMap<>();
+      entries.forEach((name, value) -> normalized.put(nameNormalizer.apply(name), value));
       content.put(
           Map.of("packages", "default", "dev-packages", "develop").getOrDefault(category, category),
-          packages);
-    }
-    return Digest.ofUtf8(JSON.writeValueAsString(content)).hash();
+          normalized);
+    });
+    return ManifestHash.COMPACT.of(content);
   }
 
   private List<String> categories() {

@@ -207,10 +207,6 @@ final class PipfileLock implements ParsedLockFile {
     return Optional.empty();
   }
 
-  private String pipfileHash() {
-    return meta.path("hash").path("sha256").asString("");
-  }
-
   Optional<String> pythonVersion() {
     return Stream.of("python_full_version", "python_version")
         .flatMap(key -> meta.path("requires").path(key).stringValueOpt().stream())
@@ -327,23 +323,13 @@ final class PipfileLock implements ParsedLockFile {
 
   @Override
   public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
-    Pipfile.readForCheck(lockFile, lockCheck)
-        .ifPresent(pipfile -> {
-          pipfile.dependencies().forEach(lockCheck::checkLocked);
-          // Pipfile.lock stores a hash of the Pipfile. If the Pipfile has no [[source]] table, that
-          // hash includes the default index URL of whoever ran `pipenv lock`. We do not know that
-          // URL, so we cannot check the hash.
-          if (!pipfile.root().has("source")) {
-            lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
-          } else if (!pipfile.contentHashes().contains(pipfileHash())) {
-            lockCheck.addChangedSetting("its packages or sources");
-          }
-        });
+    PipenvLockFileAdapter.compareWithManifest(
+        lockFile, Optional.of(meta.path("hash").path("sha256").asString("")), lockCheck);
   }
 
   @Override
   public DirectDependencies directDependencies(Path lockFile) {
-    return Pipfile.readNextTo(lockFile)
+    return Pipfile.readIn(lockFile.resolveSibling(""))
         .map(pipfile -> DirectDependencies.ofManifest(pipfile.allDependencies(), allEntries()))
         .orElseGet(() -> DirectDependencies.partial(Stream.empty(), allEntries()));
   }

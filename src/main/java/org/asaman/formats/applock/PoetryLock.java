@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
@@ -34,15 +33,32 @@ record PoetryLock(
     implements ParsedLockFile {
   private static final String MAIN_GROUP = "main";
   private static final Set<String> DIRECT_SOURCE_TYPES = Set.of("git", "url", "file", "directory");
+  private static final KnownLockKeys KNOWN_KEYS =
+      new KnownLockKeys(
+          Map.of(
+              "",
+              "package extras metadata",
+              "metadata",
+              "lock-version python-versions content-hash",
+              "package",
+              "name version description optional python-versions groups markers files develop"
+                  + " dependencies extras source",
+              "package.files",
+              "file hash",
+              "package.source",
+              "type url reference resolved_reference subdirectory"));
 
   static PoetryLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
     String version = metadata.string("lock-version");
-    if (!version.matches("[12]\\.[01]")) {
+    if (!version.matches("1\\.[01]|2\\.[0-9]+")) {
       throw metadata.error(
           "lock-version",
-          "unsupported poetry.lock version " + version + " (expected 1.0 to 2.1)",
-          Hint.of("upgrade asaman if the file is newer, or else regenerate it with `poetry lock`"));
+          "unsupported poetry.lock version " + version + " (expected 1.0 to 2.x)",
+          KnownLockKeys.UPGRADE_HINT);
+    }
+    if (!version.matches(".\\.[01]")) {
+      KNOWN_KEYS.requireIn(root, "poetry.lock version " + version);
     }
     List<TomlTableReader> entries = root.tables("package");
     return new PoetryLock(
@@ -73,11 +89,15 @@ record PoetryLock(
           List<Optional<Marker>> groupMarkers =
               groupsOf(entry).stream()
                   .filter(group -> group.equals(MAIN_GROUP) || selection.hasGroup(group))
-                  .map(group -> markerForGroup(entry, group))
+                  .map(group ->
+                      markerForGroup(entry, group)
+                          .map(marker ->
+                              MarkerDialect.LEADING_NUMBERS.interpret(marker, markers.get())))
                   .toList();
           if (!groupMarkers.isEmpty()
               && selection.equals(GroupAndExtraSelection.BUILD_DEFAULTS)
-              && !entry.isTrue("optional")) {
+              && !entry.isTrue("optional")
+              && groupMarkers.getFirst().equals(markerForGroup(entry, MAIN_GROUP))) {
             // Preserve the package's environment marker, so that it appears in generated
             // requirements files.
             Optional<Marker> mainMarker = groupMarkers.getFirst();
@@ -149,11 +169,23 @@ record PoetryLock(
 
   @Override
   public Optional<VersionSpecifierSet> requiresPython() {
-    return root.table("metadata")
-        .optionalString("python-versions")
-        .map(text -> PoetryVersionConstraint.parsePython(text).alternatives())
+    return pythonConstraint()
+        .map(PoetryVersionConstraint::alternatives)
         .filter(ranges -> ranges.size() == 1)
         .map(List::getFirst);
+  }
+
+  /// Checks a constraint such as `~3.12 || ~3.14`, which [#requiresPython] cannot express.
+  @Override
+  public boolean supports(Map<String, String> markers) {
+    return requiresPython().isPresent()
+        || pythonConstraint().map(constraint -> constraint.allowsPython(markers)).orElse(true);
+  }
+
+  private Optional<PoetryVersionConstraint> pythonConstraint() {
+    return root.table("metadata")
+        .optionalString("python-versions")
+        .map(PoetryVersionConstraint::parsePython);
   }
 
   private static List<String> groupsOf(TomlTableReader entry) {
@@ -164,8 +196,13 @@ record PoetryLock(
   /// either one string for all groups or a table keyed by group.
   private static Optional<Marker> markerForGroup(TomlTableReader table, String group) {
     return table.isTable("markers")
-        ? table.table("markers").parseOptional(group, Marker::parse)
-        : table.parseOptional("markers", Marker::parse);
+        ? table.table("markers").parseOptional(group, PoetryLock::parseMarker)
+        : table.parseOptional("markers", PoetryLock::parseMarker);
+  }
+
+  /// Poetry writes `<empty>` for a marker that can never hold.
+  private static Marker parseMarker(String text) {
+    return text.equals("<empty>") ? Marker.of(false) : Marker.parse(text);
   }
 
   private RequirementLine toRequirement(
@@ -215,6 +252,19 @@ record PoetryLock(
 
   @Override
   public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
+    lockCheck.compareHash(
+        project
+            .get()
+            .flatMap(pyproject ->
+                root.table("metadata")
+                    .optionalString("content-hash")
+                    .map(
+                        new PoetryContentHash(pyproject.root()).listFor(lockFile, isPoetry1)
+                            ::contains)),
+        () -> comparePackages(lockFile, lockCheck));
+  }
+
+  private void comparePackages(Path lockFile, OutdatedLockCheck lockCheck) {
     lockCheck
         .readPyproject(lockFile)
         .ifPresent(pyproject -> {

@@ -119,7 +119,11 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
 
   private static boolean appliesTo(TomlTableReader dependency, Map<String, String> markers) {
     return DependencyEdge.evaluateIgnoringExtras(
-            dependency, dependency.parseOptional("markers", Marker::parse), markers)
+            dependency,
+            dependency
+                .parseOptional("markers", Marker::parse)
+                .map(marker -> MarkerDialect.LEADING_NUMBERS.interpret(marker, markers)),
+            markers)
         && PoetryVersionConstraint.parsePython(dependency.optionalString("python").orElse("*"))
             .allowsPython(markers)
         && DependencyEdge.evaluateIgnoringExtras(

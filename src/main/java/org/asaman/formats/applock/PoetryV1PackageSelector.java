@@ -19,7 +19,11 @@ record PoetryV1PackageSelector(
   DependencyWalkResult findReachable(PyprojectDependencies project, Map<String, String> markers) {
     var graph =
         new OldLockDependencyWalker.Graph(
-            project, packages, PoetryV1PackageSelector::dependenciesOf, markers);
+            project,
+            packages,
+            PoetryV1PackageSelector::dependenciesOf,
+            MarkerDialect.LEADING_NUMBERS,
+            markers);
     List<DependencyEdge> mainDependencies = new ArrayList<>(project.dependencies());
     project.extras().forEach(extra -> mainDependencies.addAll(project.extraDependencies(extra)));
     DependencyWalkResult reachable =

@@ -29,14 +29,37 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
       Pattern.compile("\\b(extras?|dependency_groups)\\b");
   private static final Hint RELOCK_HINT =
       Hint.of("regenerate the lock file with the tool that wrote it");
+  private static final String FILE_KEYS = "name url path size upload-time hashes";
+  private static final KnownLockKeys KNOWN_KEYS =
+      new KnownLockKeys(
+          Map.of(
+              "",
+              "lock-version environments requires-python extras dependency-groups default-groups"
+                  + " created-by packages tool",
+              "packages",
+              "name version marker requires-python dependencies vcs directory archive index sdist"
+                  + " wheels attestation-identities tool",
+              "packages.vcs",
+              "type url path requested-revision commit-id subdirectory",
+              "packages.directory",
+              "path editable subdirectory",
+              "packages.archive",
+              FILE_KEYS + " subdirectory",
+              "packages.sdist",
+              FILE_KEYS,
+              "packages.wheels",
+              FILE_KEYS));
 
   static PylockToml of(Path file, TomlTableReader root) {
     String version = root.string("lock-version");
-    if (!version.equals("1.0")) {
+    if (!version.matches("1\\.[0-9]+")) {
       throw root.error(
           "lock-version",
-          "unsupported pylock.toml version " + version + " (expected 1.0)",
-          Hint.of("upgrade asaman if the file is newer, or else regenerate it"));
+          "unsupported pylock.toml version " + version + " (expected 1.x)",
+          KnownLockKeys.UPGRADE_HINT);
+    }
+    if (!version.equals("1.0")) {
+      KNOWN_KEYS.requireIn(root, "pylock.toml version " + version);
     }
     return new PylockToml(file.toAbsolutePath().resolveSibling(""), root);
   }
@@ -44,22 +67,42 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   @Override
   public List<RequirementLine> select(
       GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
+    List<String> defaults = defaultGroups();
     selection.requireKnownNames(
-        root.file(), root.strings("dependency-groups"), root.strings("extras"));
+        root.file(),
+        Stream.concat(root.strings("dependency-groups").stream(), defaults.stream())
+            .distinct()
+            .toList(),
+        root.strings("extras"));
     Set<String> groups = new TreeSet<>(root.parseEach("default-groups", ProjectName::normalize));
     groups.addAll(selection.filterGroups(root.strings("dependency-groups")));
+    Set<String> extras = new TreeSet<>(selection.filterExtras(root.strings("extras")));
+    selection.groups().stream()
+        .map(ProjectName::normalize)
+        .filter(defaults::contains)
+        .forEach(extras::add);
     Map<String, Set<String>> extrasAndGroups =
-        Map.of(
-            "extras", selection.filterExtras(root.strings("extras")), "dependency_groups", groups);
+        Map.of("extras", extras, "dependency_groups", groups);
+    Set<ProjectName> excluded = owner().listExcluded(folder.resolve("pylock.toml"), selection);
     return TomlLockEntryParser.convertEntries(
-        root.tables("packages"),
+        root.tables("packages").stream()
+            .filter(entry ->
+                TomlLockEntryParser.nameIfValid(entry).filter(excluded::contains).isEmpty())
+            .toList(),
         entry -> {
-          Optional<Marker> marker = entry.parseOptional("marker", Marker::parse);
+          Optional<Marker> written = entry.parseOptional("marker", Marker::parse);
+          // Any installer may read this file, so a verification covers what each would install.
+          Optional<Marker> marker =
+              written.map(original ->
+                  selection.forInstall()
+                      ? MarkerDialect.interpretForAll(original, markers.get())
+                      : interpret(original, markers));
           // When building, keep a marker such as `sys_platform == "linux"`, so that generated
           // requirements files include it. When installing, or if the marker tests extras or
           // groups, evaluate the marker now instead.
           if (marker.isEmpty()
               || (!selection.forInstall()
+                  && marker.equals(written)
                   && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
             return TomlLockEntryParser.convertWithMarker(
                 entry, marker, markers, () -> toRequirement(entry, marker, selection.readMode()));
@@ -71,6 +114,24 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
               : Optional.empty();
         });
+  }
+
+  /// Gives a marker the meaning that it has for the tool that wrote the lock.
+  private Marker interpret(Marker marker, Supplier<Map<String, String>> markers) {
+    return root.optionalString("created-by")
+        .flatMap(PackageManager::ofExecutableName)
+        .map(manager -> manager.lockAdapter().markerDialect().interpret(marker, markers.get()))
+        .orElse(marker);
+  }
+
+  @Override
+  public boolean supports(Map<String, String> markers) {
+    List<Marker> environments = root.parseEach("environments", Marker::parse);
+    return environments.isEmpty()
+        || environments.stream()
+            .anyMatch(marker ->
+                TomlLockEntryParser.evaluateMarker(
+                    root, interpret(marker, () -> markers), markers, Map.of()));
   }
 
   @Override
@@ -182,14 +243,28 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
         .toList();
   }
 
+  /// PDM installs all groups and extras of its lock, and counts an extra as a group.
+  @Override
+  public List<String> defaultGroups() {
+    return owner().hasDefaultGroups()
+        ? List.copyOf(
+            GroupAndExtraSelection.normalize(
+                Stream.concat(optionalGroups().stream(), root.strings("extras").stream())))
+        : List.of();
+  }
+
   @Override
   public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
     lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
-    root.optionalString("created-by")
+    owner().comparePylock(lockFile, root, lockCheck);
+  }
+
+  /// Returns the package manager whose main lock this is, or else pip.
+  private LockFileAdapter owner() {
+    return root.optionalString("created-by")
         .flatMap(PackageManager::ofPylockCreator)
         .orElse(PackageManager.PIP)
-        .lockAdapter()
-        .comparePylock(lockFile, lockCheck);
+        .lockAdapter();
   }
 
   /// Returns the dependencies in `pyproject.toml` as direct, and allows that any other locked

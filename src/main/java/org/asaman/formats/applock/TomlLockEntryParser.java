@@ -35,8 +35,6 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Converts the entries of TOML lock files to requirements.
 final class TomlLockEntryParser {
-  private static final Marker ALWAYS_TRUE = Marker.parse("'' in os_name");
-
   private TomlLockEntryParser() {}
 
   /// Converts lock entries to requirements. A malformed entry becomes a
@@ -252,15 +250,9 @@ final class TomlLockEntryParser {
 
   /// Returns the marker with every comparison of `variable` replaced by true.
   static Marker ignoreVariable(String variable, Marker marker) {
-    return switch (marker) {
-      case Marker.Comparison comparison ->
-          List.of(comparison.left(), comparison.right()).contains(Marker.Operand.variable(variable))
-              ? ALWAYS_TRUE
-              : comparison;
-      case Marker.Compound compound ->
-          new Marker.Compound(
-              compound.operands().stream().map(part -> ignoreVariable(variable, part)).toList(),
-              compound.operators());
-    };
+    return marker
+        .replace(comparison ->
+            Optional.of(comparison.variable().equals(variable) ? Marker.of(true) : comparison))
+        .orElseThrow();
   }
 }

@@ -160,7 +160,7 @@ final class UvDependencyWalker {
 
   private boolean evaluate(TomlTableReader entry, Marker marker) {
     return new LockMarkerEvaluator(entry, markers, Map.of("extra", activeItems), conflicts)
-        .evaluate(marker, selectionMayConflict);
+        .evaluate(MarkerDialect.TEXT.interpret(marker, markers), selectionMayConflict);
   }
 
   /// Finds the `[[package]]` entry of a dependency in `uv.lock`. Returns several entries if

@@ -14,6 +14,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -34,7 +35,36 @@ record UvLock(
     boolean isMemberSubset,
     Map<CacheKey, RequirementLine> requirementCache)
     implements ParsedLockFile {
-  private static final int MAX_REVISION = 5;
+  private static final int LATEST_REVISION = 5;
+  private static final String SOURCE_KEYS =
+      "registry git url subdirectory path directory editable virtual";
+  private static final String DEPENDENCY_KEYS = "name version source extra marker";
+  private static final String REQUIREMENT_KEYS =
+      "name extras groups marker specifier index conflict " + SOURCE_KEYS;
+  private static final String FILE_KEYS = "url path filename hash size upload-time";
+  private static final KnownLockKeys KNOWN_KEYS =
+      new KnownLockKeys(
+          Map.ofEntries(
+              Map.entry(
+                  "",
+                  "version revision requires-preview-features requires-python resolution-markers"
+                      + " supported-markers required-markers conflicts options manifest package"),
+              Map.entry(
+                  "manifest",
+                  "members default-groups group-requires-python requirements dependency-groups"
+                      + " constraints overrides excludes build-constraints dependency-metadata"),
+              Map.entry("manifest.requirements", REQUIREMENT_KEYS),
+              Map.entry("manifest.dependency-groups.*", REQUIREMENT_KEYS),
+              Map.entry(
+                  "package",
+                  "name version source resolution-markers default-groups dependencies sdist wheels"
+                      + " optional-dependencies dev-dependencies group-requires-python metadata"),
+              Map.entry("package.source", SOURCE_KEYS),
+              Map.entry("package.dependencies", DEPENDENCY_KEYS),
+              Map.entry("package.optional-dependencies.*", DEPENDENCY_KEYS),
+              Map.entry("package.dev-dependencies.*", DEPENDENCY_KEYS),
+              Map.entry("package.sdist", FILE_KEYS),
+              Map.entry("package.wheels", FILE_KEYS)));
   private static final Set<String> FOLDER_SOURCE_KEYS = Set.of("editable", "virtual", "directory");
 
   record CacheKey(TomlTableReader entry, LockFileReadMode readMode) {}
@@ -47,13 +77,9 @@ record UvLock(
           "unsupported uv.lock version " + version + " (expected 1)",
           Hint.of("upgrade asaman if the file is newer, or else regenerate it with `uv lock`"));
     }
-    // A revision can change what uv installs. For example, revision 5 added the default groups.
     long revision = root.optionalNumber("revision").orElse(0);
-    if (revision > MAX_REVISION) {
-      throw root.error(
-          "revision",
-          "unsupported uv.lock revision " + revision + " (expected at most " + MAX_REVISION + ")",
-          Hint.of("upgrade asaman, or regenerate the file with an older uv"));
+    if (revision > LATEST_REVISION) {
+      KNOWN_KEYS.requireIn(root, "uv.lock revision " + revision);
     }
     List<String> previewFeatures = root.parseEach("requires-preview-features", name -> name);
     if (!previewFeatures.isEmpty()) {
@@ -122,6 +148,44 @@ record UvLock(
     return root.parseOptional("requires-python", VersionSpecifierSet::parse);
   }
 
+  @Override
+  public boolean supports(Map<String, String> markers) {
+    List<Marker> supported = root.parseEach("supported-markers", Marker::parse);
+    return supported.isEmpty()
+        || supported.stream().anyMatch(marker -> MarkerDialect.TEXT.holds(marker, markers));
+  }
+
+  long revision() {
+    return root.optionalNumber("revision").orElse(0);
+  }
+
+  Set<ProjectName> packageNames() {
+    return TomlLockEntryParser.groupByName(entries).keySet();
+  }
+
+  /// Returns the entries of the workspace members and of the other projects in local folders.
+  List<TomlTableReader> localEntries() {
+    return entries.stream().filter(UvLock::hasFolderSource).toList();
+  }
+
+  /// Reads the `pyproject.toml` of a local entry.
+  Optional<PyprojectDependencies> readProject(TomlTableReader entry) {
+    return PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(memberFolder(entry)));
+  }
+
+  /// Reports each requirement that no locked version satisfies, as after a faulty merge.
+  void checkLockedVersions(List<RecordedRequirement> requirements, OutdatedLockCheck lockCheck) {
+    Set<ProjectName> lockedNames = packageNames();
+    requirements.stream()
+        .map(RecordedRequirement::requirement)
+        .filter(requirement ->
+            requirement.marker().isEmpty()
+                && lockedNames.contains(requirement.name())
+                && !mayOverride(requirement.name()))
+        .forEach(requirement ->
+            lockCheck.checkLockedVersion(requirement.name(), requirement.specifier()::contains));
+  }
+
   List<TomlTableReader> memberEntries() {
     return entries.stream().filter(this::isMember).toList();
   }
@@ -149,6 +213,12 @@ record UvLock(
   Path memberFolder(TomlTableReader member) {
     TomlTableReader source = member.table("source");
     return source.parseRequired(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
+  }
+
+  /// Returns true if the setting `dependency-metadata` stands in for the package's own metadata.
+  boolean replacesMetadataOf(ProjectName name) {
+    return root.tableOrEmpty("manifest").tables("dependency-metadata").stream()
+        .anyMatch(entry -> TomlLockEntryParser.nameIfValid(entry).equals(Optional.of(name)));
   }
 
   boolean hasOverrides() {
@@ -243,7 +313,7 @@ record UvLock(
 
   /// Returns true if the lock entry is a workspace member. Without a workspace, the only member is
   /// the project at `.`.
-  private boolean isMember(TomlTableReader entry) {
+  boolean isMember(TomlTableReader entry) {
     if (!hasFolderSource(entry)) {
       return false;
     }
@@ -310,20 +380,23 @@ record UvLock(
   /// Returns the groups that uv's setting `default-groups` names, or else `dev`.
   @Override
   public List<String> defaultGroups() {
-    List<String> defaults =
-        PyprojectDependencies.readTomlNextTo(Path.of(root.file()))
-            .map(pyproject -> pyproject.tableAt("tool.uv"))
-            .filter(uvSettings -> uvSettings.has("default-groups"))
-            .map(uvSettings ->
-                uvSettings.stringOrStrings("default-groups").stream()
-                    .map(ProjectName::normalize)
-                    .toList())
-            .orElse(List.of("dev"));
+    Set<String> defaults =
+        readDefaultGroups(
+            PyprojectDependencies.readTomlNextTo(Path.of(root.file()))
+                .orElseGet(() -> TomlTableReader.parse("", ""))
+                .tableAt("tool.uv"));
     return Stream.concat(
             Stream.of(rootGroups), memberEntries().stream().map(UvLock::groupDependencies))
         .flatMap(groups -> groups.keys().stream().filter(group -> !groups.tables(group).isEmpty()))
         .filter(group -> defaults.contains("all") || defaults.contains(group))
         .toList();
+  }
+
+  /// Reads `default-groups` from uv's settings, or from their copy in the lock.
+  static Set<String> readDefaultGroups(TomlTableReader table) {
+    return table.has("default-groups")
+        ? GroupAndExtraSelection.normalize(table.stringOrStrings("default-groups").stream())
+        : Set.of("dev");
   }
 
   @Override
@@ -337,9 +410,12 @@ record UvLock(
   public DirectDependencies directDependencies(Path lockFile) {
     TomlTableReader manifest = root.tableOrEmpty("manifest");
     List<TomlTableReader> dependencies = new ArrayList<>(scriptRequirements());
-    dependencies.addAll(manifest.tables("overrides"));
+    for (TomlTableReader override : manifest.tables("overrides")) {
+      dependencies.addAll(
+          override.has("package") ? override.tables("dependencies") : List.of(override));
+    }
     List<TomlTableReader> groupTables = new ArrayList<>(List.of(rootGroups));
-    for (TomlTableReader project : entries.stream().filter(UvLock::hasFolderSource).toList()) {
+    for (TomlTableReader project : localEntries()) {
       dependencies.addAll(project.tables("dependencies"));
       groupTables.add(project.tableOrEmpty("optional-dependencies"));
       groupTables.add(groupDependencies(project));

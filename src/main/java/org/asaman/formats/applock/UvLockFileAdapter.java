@@ -37,6 +37,16 @@ final class UvLockFileAdapter extends LockFileAdapter {
   }
 
   @Override
+  MarkerDialect markerDialect() {
+    return MarkerDialect.TEXT;
+  }
+
+  @Override
+  Hint addSystemHint() {
+    return Hint.of("add this system to `environments` in `[tool.uv]`, then run `uv lock`");
+  }
+
+  @Override
   public List<Hint> updateLockHints(Path lock, String python) {
     return List.of(
         InlineScriptMetadata.readForLock(lock)

@@ -4,90 +4,141 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Checks whether a uv lock file still matches the dependencies declared in `pyproject.toml` or in
-/// a PEP 723 script.
+/// a PEP 723 script, as `uv lock --check` does.
 ///
 /// @param lockCheck collects the mismatches
 record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   void run(Path lockFile) {
     if (PackageManager.UV.isProjectLock(lockFile)) {
-      compareMembers();
-      new UvSettingsChangeDetector(lock, lockCheck.markers())
-          .findChangedSettings(lockCheck.workspaceFolders())
-          .forEach(lockCheck::addChangedSetting);
+      compareWorkspace(lockFile);
     } else {
-      compareScript(lockFile);
-    }
-  }
-
-  private void compareScript(Path lockFile) {
-    InlineScriptMetadata script =
-        InlineScriptMetadata.readForLock(lockFile).orElseThrow(IllegalArgumentException::new);
-    lockCheck.setManifestName(String.valueOf(script.file().getFileName()));
-    Set<NormalizedUvRequirement> declared =
-        NormalizedUvRequirement.fromDeclared(
-            "",
-            script.metadata().parseEach("dependencies", Requirement::parse),
-            lockCheck.markers());
-    Set<NormalizedUvRequirement> recorded =
-        NormalizedUvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers());
-    compare(recorded, declared);
-    TomlTableReader uvSettings = script.metadata().tableAt("tool.uv");
-    if (!new UvSourceComparer(lock, lockCheck.markers(), uvSettings)
-        .matches(declared, recorded, uvSettings)) {
-      lockCheck.addChangedSetting("sources");
-    }
-  }
-
-  /// Compares each workspace member's current requirements with the copy stored in `uv.lock`.
-  private void compareMembers() {
-    for (TomlTableReader member : lock.memberEntries()) {
-      PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(lock.memberFolder(member)))
-          .filter(project -> project.root().has("project") && !project.hasDynamicDependencies())
+      InlineScriptMetadata.readForLock(lockFile)
           .ifPresentOrElse(
-              project -> {
-                if (!member.has("metadata")) {
-                  compareWithoutMetadata(member, project);
-                  if (member.has("dependencies")) {
-                    lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
-                  }
-                  return;
-                }
-                Set<NormalizedUvRequirement> lockedRequirements =
-                    NormalizedUvRequirement.fromLocked(member, lockCheck.markers());
-                Set<NormalizedUvRequirement> declaredRequirements =
-                    NormalizedUvRequirement.fromDeclared(project.root(), lockCheck.markers());
-                // `[tool.uv.dependency-groups]` can set `requires-python` for a group. uv then adds
-                // markers to the group's requirements in `uv.lock`, so they no longer match
-                // `pyproject.toml`. Skip the groups to avoid a false alarm.
-                if (project.root().tableAt("tool.uv").has("dependency-groups")) {
-                  lockedRequirements.removeIf(NormalizedUvRequirement::isInGroup);
-                  declaredRequirements.removeIf(NormalizedUvRequirement::isInGroup);
-                }
-                compare(lockedRequirements, declaredRequirements);
-              },
+              this::compareScript,
               () -> lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING));
     }
   }
 
-  private void compare(
-      Set<NormalizedUvRequirement> lockedRequirements,
-      Set<NormalizedUvRequirement> declaredRequirements) {
-    declaredRequirements.stream()
-        .filter(requirement ->
-            lockedRequirements.stream()
-                .noneMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
-        .forEach(requirement -> lockCheck.addUnmet(requirement.name()));
-    lockedRequirements.stream()
-        .filter(requirement -> declaredRequirements.stream().noneMatch(requirement::matches))
-        .forEach(requirement -> lockCheck.addUnneeded(requirement.name()));
+  private void compareScript(InlineScriptMetadata script) {
+    lockCheck.setManifestName(String.valueOf(script.file().getFileName()));
+    TomlTableReader uvSettings = script.metadata().tableAt("tool.uv");
+    List<Requirement> declared = script.metadata().parseEach("dependencies", Requirement::parse);
+    List<RecordedRequirement> recorded =
+        RecordedRequirement.parseAll(lock.root().tableAt("manifest"), "requirements");
+    compare(recorded, declared);
+    compareSources(recorded, declared, uvSettings, uvSettings);
+    new UvSettingsChangeDetector(lock, lockCheck).compareScript(script.metadata());
+  }
+
+  /// Compares the current requirements of each local project with the copy stored in `uv.lock`.
+  private void compareWorkspace(Path lockFile) {
+    Optional<TomlTableReader> root = PyprojectDependencies.readTomlNextTo(lockFile);
+    TomlTableReader rootSettings =
+        root.orElseGet(() -> TomlTableReader.parse("", "")).tableAt("tool.uv");
+    root.filter(pyproject -> !pyproject.has("project"))
+        .ifPresent(pyproject -> compareGroups(lock.rootGroups(), pyproject, rootSettings));
+    for (TomlTableReader entry : lock.localEntries()) {
+      Optional<PyprojectDependencies> project =
+          lock.readProject(entry).filter(pyproject -> pyproject.root().has("project"));
+      project.ifPresent(pyproject -> compareProject(entry, pyproject, rootSettings));
+      if (lock.isMember(entry)
+          && project.filter(UvOutdatedLockCheck::hasStaticDependencies).isEmpty()) {
+        lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
+      }
+    }
+    root.ifPresent(new UvSettingsChangeDetector(lock, lockCheck)::compareWorkspace);
+  }
+
+  private static List<String> listDynamicFields(PyprojectDependencies project) {
+    return project.root().tableAt("project").strings("dynamic");
+  }
+
+  private static boolean hasStaticDependencies(PyprojectDependencies project) {
+    return listDynamicFields(project).stream().noneMatch(field -> field.endsWith("dependencies"));
+  }
+
+  private void compareProject(
+      TomlTableReader entry, PyprojectDependencies project, TomlTableReader rootSettings) {
+    ProjectName name = entry.parseRequired("name", ProjectName::of);
+    boolean isStatic = hasStaticDependencies(project) && !lock.replacesMetadataOf(name);
+    if (!entry.has("metadata")) {
+      if (isStatic && lock.isMember(entry)) {
+        compareWithoutMetadata(entry, project);
+      }
+      return;
+    }
+    TomlTableReader metadata = entry.table("metadata");
+    UvDeclaredRequirements declared = new UvDeclaredRequirements(project.root());
+    if (isStatic) {
+      List<RecordedRequirement> recorded = RecordedRequirement.parseAll(metadata, "requires-dist");
+      if (listDynamicFields(project).isEmpty()
+          || recorded.stream().anyMatch(copy -> copy.name().equals(name))) {
+        compare(recorded, declared.requiresDist());
+      } else {
+        compare(recorded, declared.flatRequiresDist(name));
+      }
+      if (lock.isMember(entry)) {
+        compareSources(
+            recorded, declared.requiresDist(), project.root().tableAt("tool.uv"), rootSettings);
+      }
+      if (lock.revision() >= 1
+          && !declared.extras().equals(Set.copyOf(metadata.strings("provides-extras")))) {
+        lockCheck.addChangedSetting("optional-dependencies");
+      }
+    }
+    if (lock.isMember(entry) && !lock.replacesMetadataOf(name)) {
+      TomlTableReader groups =
+          metadata.tableOrEmpty(
+              metadata.has("requires-dev") ? "requires-dev" : "dependency-groups");
+      compareGroups(groups, project.root(), rootSettings);
+      if (lock.revision() >= 1 && !declared.groups().keySet().equals(Set.copyOf(groups.keys()))) {
+        lockCheck.addChangedSetting("dependency-groups");
+      }
+    }
+  }
+
+  private void compareGroups(
+      TomlTableReader recordedGroups, TomlTableReader pyproject, TomlTableReader rootSettings) {
+    Map<String, UvDeclaredRequirements.Group> groups =
+        new UvDeclaredRequirements(pyproject).groups();
+    for (String name :
+        Stream.concat(groups.keySet().stream(), recordedGroups.keys().stream())
+            .distinct()
+            .toList()) {
+      List<RecordedRequirement> recorded = RecordedRequirement.parseAll(recordedGroups, name);
+      List<Requirement> declared =
+          Optional.ofNullable(groups.get(name))
+              .map(UvDeclaredRequirements.Group::requirements)
+              .orElse(List.of());
+      compare(recorded, declared);
+      compareSources(recorded, declared, pyproject.tableAt("tool.uv"), rootSettings);
+    }
+  }
+
+  private void compare(List<RecordedRequirement> recorded, List<Requirement> declared) {
+    lockCheck.compare(recorded, declared);
+    lock.checkLockedVersions(recorded, lockCheck);
+  }
+
+  private void compareSources(
+      List<RecordedRequirement> recorded,
+      List<Requirement> declared,
+      TomlTableReader uvSettings,
+      TomlTableReader rootSettings) {
+    if (!new UvSourceComparer(lock, lockCheck.markers(), rootSettings)
+        .matches(declared, recorded, uvSettings)) {
+      lockCheck.addChangedSetting("sources");
+    }
   }
 
   /// Checks that the packages in `uv.lock` match the requirements in a workspace member's
@@ -101,12 +152,20 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
         List.of(member.tableOrEmpty("optional-dependencies"), UvLock.groupDependencies(member))) {
       table.keys().forEach(name -> lockedDependencies.addAll(table.tables(name)));
     }
+    if (member.has("dependencies")) {
+      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
+    }
 
+    UvDeclaredRequirements declared = new UvDeclaredRequirements(project.root());
+    List<Requirement> requirements = new ArrayList<>(declared.requiresDist());
+    declared.groups().values().forEach(group -> requirements.addAll(group.requirements()));
     Set<String> declaredNames = new HashSet<>();
-    for (NormalizedUvRequirement requirement :
-        NormalizedUvRequirement.fromDeclared(project.root(), lockCheck.markers())) {
-      ProjectName name = requirement.projectName();
+    for (Requirement requirement : requirements) {
+      ProjectName name = requirement.name();
       declaredNames.add(name.value());
+      if (!MarkerDialect.TEXT.mayHold(requirement.marker(), lockCheck.markers())) {
+        continue;
+      }
       if (lockedDependencies.stream()
           .anyMatch(entry -> entry.string("name").equals(name.value()))) {
         if (!lock.hasOverrides()) {
@@ -118,7 +177,6 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
       }
     }
     lockedDependencies.stream()
-        .filter(entry -> !entry.has("marker"))
         .map(entry -> entry.string("name"))
         .filter(name -> !declaredNames.contains(name))
         .forEach(lockCheck::addUnneeded);

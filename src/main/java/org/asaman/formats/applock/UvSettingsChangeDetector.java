@@ -1,124 +1,198 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds the settings of a uv project that have changed since its `uv.lock` was generated.
-record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
-  private static final int MAX_PYTHON_MINOR = 30;
-
-  /// Returns the names of the settings that changed since `uv.lock` was written, such as
-  /// `requires-python`.
-  ///
-  /// @param workspaceFolders the member folders from `[tool.uv.workspace]`
-  List<String> findChangedSettings(List<Path> workspaceFolders) {
-    Optional<TomlTableReader> pyproject =
-        PyprojectDependencies.readTomlNextTo(Path.of(lock.root().file()));
-    if (pyproject.isEmpty()) {
-      return List.of();
-    }
-    TomlTableReader uvSettings = pyproject.get().tableAt("tool.uv");
-    Map<String, Boolean> upToDateBySetting = new LinkedHashMap<>();
-    upToDateBySetting.put("requires-python", matchesRequiresPython());
-    upToDateBySetting.put(
-        "workspace", workspaceFolders.stream().allMatch(this::isMemberLockedOrIgnored));
-    upToDateBySetting.put("conflicts", matchesConflicts(uvSettings.tableLists("conflicts")));
-    upToDateBySetting.put(
-        "sources",
-        UvSourceComparer.ignoresSources(uvSettings)
-            || (matchesSources(uvSettings) && matchesIndexes(uvSettings)));
-    upToDateBySetting.put(
-        "environments", uvSettings.has("environments") || !lock.root().has("supported-markers"));
-    upToDateBySetting.put(
-        "resolution",
-        uvSettings
-            .optionalString("resolution")
-            .map(
-                lock.root().tableAt("options").optionalString("resolution-mode").orElse("highest")
-                    ::equals)
-            .orElse(true));
-    // Check the following settings only if uv.lock has `metadata` tables. A file without them was
-    // written by `uv lock --preview`, which does not store all constraints and overrides.
-    if (lock.memberEntries().stream().anyMatch(member -> member.has("metadata"))) {
-      upToDateBySetting.put(
-          "constraint-dependencies",
-          matchesRequirements(uvSettings, "constraint-dependencies", "constraints"));
-      upToDateBySetting.put(
-          "override-dependencies",
-          matchesRequirements(uvSettings, "override-dependencies", "overrides"));
-      upToDateBySetting.put(
-          "exclude-dependencies",
-          Set.copyOf(uvSettings.parseEach("exclude-dependencies", ProjectName::of))
-              .equals(
-                  Set.copyOf(
-                      lock.root().tableAt("manifest").parseEach("excludes", ProjectName::of))));
-    }
-    return upToDateBySetting.keySet().stream()
-        .filter(name -> !upToDateBySetting.getOrDefault(name, true))
-        .toList();
+/// Finds the settings of a uv project or script that have changed since its lock was generated.
+///
+/// @param lockCheck collects the names of those settings
+record UvSettingsChangeDetector(UvLock lock, OutdatedLockCheck lockCheck, UvProjectConfig config) {
+  UvSettingsChangeDetector(UvLock lock, OutdatedLockCheck lockCheck) {
+    this(lock, lockCheck, lockCheck.readUvConfig());
   }
 
-  /// Returns true if the declared and locked `requires-python` allow the same minor versions. The
-  /// specifiers cannot be compared directly, because uv rewrites them.
-  private boolean matchesRequiresPython() {
-    List<PyprojectDependencies> members =
-        lock.memberFolders().values().stream()
+  void compareScript(TomlTableReader metadata) {
+    TomlTableReader uvSettings = metadata.tableAt("tool.uv");
+    check("requires-python", matchesRequiresPython(Stream.of(metadata)));
+    compareResolverInputs(uvSettings, uvSettings, config.personalSettings());
+  }
+
+  void compareWorkspace(TomlTableReader pyproject) {
+    TomlTableReader uvSettings = pyproject.tableAt("tool.uv");
+    List<TomlTableReader> members = new ArrayList<>();
+    for (TomlTableReader entry : lock.memberEntries()) {
+      lock.readProject(entry)
+          .ifPresent(member -> {
+            members.add(member.root());
+            check("build-system or package", matchesPackageMode(entry, member.root()));
+            compareGroupSettings(entry, member.root());
+          });
+    }
+    if (!pyproject.has("project")) {
+      compareGroupSettings(lock.root().tableAt("manifest"), pyproject);
+    }
+    // Docker builds often copy only the root pyproject.toml.
+    if (members.size() == lock.memberEntries().size()) {
+      check(
+          "requires-python",
+          matchesRequiresPython(members.stream().map(member -> member.tableAt("project"))));
+      check(
+          "conflicts",
+          matchesConflicts(Stream.concat(Stream.of(pyproject), members.stream()).toList()));
+    }
+    check("workspace", matchesMembers(config.workspaceFolders()));
+    check("sources", UvSourceComparer.ignoresSources(uvSettings) || matchesIndexes(uvSettings));
+    check("environments", matchesMarkers(uvSettings, "environments", "supported-markers"));
+    check(
+        "required-environments",
+        matchesMarkers(uvSettings, "required-environments", "required-markers"));
+    check(
+        "minimum-libc-version",
+        uvSettings
+            .tableAt("minimum-libc-version")
+            .toMap()
+            .equals(lock.root().tableAt("options.minimum-libc-version").toMap()));
+    compareResolverInputs(uvSettings, config.projectSettings(), config.personalSettings());
+  }
+
+  /// @param uvSettings the `[tool.uv]` table
+  /// @param projectSettings that table, or the `uv.toml` that replaces its options
+  private void compareResolverInputs(
+      TomlTableReader uvSettings,
+      TomlTableReader projectSettings,
+      List<TomlTableReader> personalSettings) {
+    new UvOptionsComparer(lock, projectSettings, personalSettings)
+        .findChanged()
+        .forEach(lockCheck::addChangedSetting);
+    // `uv lock --preview` omits the `metadata` tables, and does not store all constraints.
+    if (lock.localEntries().stream()
+        .allMatch(entry -> entry.has("metadata") || !entry.has("dependencies"))) {
+      new UvManifestComparer(lock, lockCheck).compare(uvSettings, projectSettings);
+    }
+  }
+
+  private void check(String setting, boolean isUnchanged) {
+    if (!isUnchanged) {
+      lockCheck.addChangedSetting(setting);
+    }
+  }
+
+  private boolean matchesRequiresPython(Stream<TomlTableReader> tables) {
+    return tables
+        .flatMap(
+            table -> table.parseOptional("requires-python", VersionSpecifierSet::parse).stream())
+        .reduce(VersionSpecifierSet::and)
+        .flatMap(declared ->
+            lock.requiresPython()
+                .map(locked -> lockCheck.markerComparer().haveSameBounds(declared, locked)))
+        .orElse(true);
+  }
+
+  /// Returns true unless the member has become a package that uv builds, or stopped being one.
+  private boolean matchesPackageMode(TomlTableReader entry, TomlTableReader pyproject) {
+    Optional<Boolean> isPackage =
+        PackageManager.UV
+            .readPackageMode(pyproject.tableAt("tool.uv"))
+            .or(() -> Optional.of(true).filter(_ -> pyproject.has("build-system")))
+            // In a workspace, uv builds a member that is required, even without a build system.
+            .or(() ->
+                Optional.of(false).filter(_ -> !lock.root().tableAt("manifest").has("members")));
+    return lock.revision() == 0
+        || !isPackage.equals(Optional.of(entry.table("source").has("virtual")));
+  }
+
+  /// @param recorded the member's entry in the lock, or the manifest for a root without a project
+  private void compareGroupSettings(TomlTableReader recorded, TomlTableReader pyproject) {
+    if (lock.revision() < 5) {
+      return;
+    }
+    check(
+        "default-groups",
+        UvLock.readDefaultGroups(recorded)
+            .equals(UvLock.readDefaultGroups(pyproject.tableAt("tool.uv"))));
+    TomlTableReader pythons = recorded.tableOrEmpty("group-requires-python");
+    new UvDeclaredRequirements(pyproject)
+        .groups()
+        .forEach((name, group) ->
+            check(
+                "dependency-groups",
+                lockCheck
+                    .markerComparer()
+                    .haveSameBounds(
+                        group.requiresPython(),
+                        pythons
+                            .parseOptional(name, VersionSpecifierSet::parse)
+                            .orElse(VersionSpecifierSet.ANY))));
+  }
+
+  /// @param folders the root and the members of the workspace; empty if the lock is not in its root
+  private boolean matchesMembers(List<Path> folders) {
+    Set<Path> declared = folders.stream().map(PathCanonicalizer::of).collect(Collectors.toSet());
+    Set<Path> locked = Set.copyOf(lock.memberFolders().values());
+    return folders.isEmpty()
+        || Stream.concat(declared.stream(), locked.stream())
+            .filter(folder -> declared.contains(folder) != locked.contains(folder))
             .flatMap(folder ->
                 PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder)).stream())
-            .toList();
-    Optional<VersionSpecifierSet> declaredRange =
-        members.stream()
-            .map(member -> member.root().tableAt("project"))
-            .flatMap(table ->
-                table.parseOptional("requires-python", VersionSpecifierSet::parse).stream())
-            .reduce(VersionSpecifierSet::and);
-    // If a workspace member's pyproject.toml is missing, assume that `requires-python` is
-    // unchanged. Docker builds often copy only the root pyproject.toml.
-    return declaredRange.isEmpty()
-        || members.size() < lock.memberEntries().size()
-        || lock.requiresPython().isEmpty()
-        || IntStream.rangeClosed(0, MAX_PYTHON_MINOR)
-            .mapToObj(minor -> Version.parse("3." + minor + ".99"))
-            .allMatch(python ->
-                declaredRange.get().contains(python)
-                    == lock.requiresPython().get().contains(python));
+            .noneMatch(member ->
+                member.root().has("project") && !member.root().tableAt("tool.uv").has("managed"));
   }
 
-  private boolean isMemberLockedOrIgnored(Path folder) {
-    return lock.memberFolders().containsValue(PathCanonicalizer.of(folder))
-        || PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder))
-            .filter(member ->
-                member.root().has("project") && !member.root().tableAt("tool.uv").has("managed"))
-            .isEmpty();
+  private boolean matchesMarkers(TomlTableReader uvSettings, String setting, String lockKey) {
+    MarkerComparer comparer = lockCheck.markerComparer();
+    List<Marker> locked = lock.root().parseEach(lockKey, Marker::parse);
+    // uv does not write a marker that always holds.
+    List<Marker> declared =
+        uvSettings.stringOrStrings(setting).stream()
+            .flatMap(text ->
+                MarkerDialect.dropInvalid(uvSettings.parseValue(setting, text, Marker::parse))
+                    .stream())
+            .filter(marker -> !comparer.areEquivalent(marker, Marker.of(true)))
+            .toList();
+    return declared.size() == locked.size()
+        && IntStream.range(0, locked.size())
+            .allMatch(index -> comparer.areEquivalent(declared.get(index), locked.get(index)));
   }
 
   /// Returns true if `uv.lock` is up to date with the `tool.uv.conflicts` setting, which lists
-  /// mutually exclusive extras and groups. Additional conflicts in `uv.lock` are tolerated, because
-  /// uv infers some itself.
-  private boolean matchesConflicts(List<List<TomlTableReader>> declaredConflicts) {
-    List<Set<String>> lockedConflicts =
-        lock.root().tableLists("conflicts").stream()
-            .map(UvSettingsChangeDetector::conflictItemNames)
-            .toList();
-    return lockedConflicts.containsAll(
-            declaredConflicts.stream().map(UvSettingsChangeDetector::conflictItemNames).toList())
-        && (lockedConflicts.isEmpty()
-            || !declaredConflicts.isEmpty()
-            || lock.memberEntries().size() > 1);
+  /// mutually exclusive extras and groups. The lock also has those that uv infers for a group that
+  /// includes another.
+  private boolean matchesConflicts(List<TomlTableReader> pyprojects) {
+    List<Set<String>> locked = readConflicts(lock.root());
+    List<Set<String>> declared = new ArrayList<>();
+    Set<String> includingGroups = new HashSet<>();
+    for (TomlTableReader pyproject : pyprojects) {
+      declared.addAll(readConflicts(pyproject.tableAt("tool.uv")));
+      TomlTableReader groups = pyproject.tableOrEmpty("dependency-groups");
+      groups.keys().stream()
+          .filter(name -> groups.mapStringsAndTables(name, _ -> false, _ -> true).contains(true))
+          .forEach(name -> includingGroups.add("group " + ProjectName.normalize(name)));
+    }
+    return locked.containsAll(declared)
+        && locked.stream()
+            .allMatch(conflict ->
+                declared.contains(conflict)
+                    || (!declared.isEmpty()
+                        && conflict.stream().anyMatch(includingGroups::contains)));
+  }
+
+  private static List<Set<String>> readConflicts(TomlTableReader table) {
+    return table.tableLists("conflicts").stream()
+        .map(UvSettingsChangeDetector::conflictItemNames)
+        .toList();
   }
 
   private static Set<String> conflictItemNames(List<TomlTableReader> conflict) {
@@ -130,21 +204,6 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
       }
     }
     return names;
-  }
-
-  /// Returns true if each member's dependencies are locked from where its `pyproject.toml` says.
-  private boolean matchesSources(TomlTableReader uvSettings) {
-    UvSourceComparer comparer = new UvSourceComparer(lock, markers, uvSettings);
-    return lock.memberEntries().stream()
-        .allMatch(member ->
-            PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(lock.memberFolder(member)))
-                .filter(project -> !project.hasDynamicDependencies())
-                .map(project ->
-                    comparer.matches(
-                        NormalizedUvRequirement.fromDeclared(project.root(), markers),
-                        NormalizedUvRequirement.fromLocked(member, markers),
-                        project.root().tableAt("tool.uv")))
-                .orElse(true));
   }
 
   /// Returns true if each dependency that `uv.lock` pins to an index still has that index in
@@ -186,22 +245,5 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
 
   static String normalizeUrl(String url) {
     return url.toLowerCase(Locale.ROOT).replaceFirst(":(80|443)/", "/").replaceFirst("/$", "");
-  }
-
-  private boolean matchesRequirements(
-      TomlTableReader uvSettings, String setting, String manifestKey) {
-    Set<NormalizedUvRequirement> declaredRequirements =
-        NormalizedUvRequirement.fromDeclared(
-            "", uvSettings.parseEach(setting, Requirement::parse), markers);
-    Set<NormalizedUvRequirement> lockedRequirements =
-        NormalizedUvRequirement.fromLocked(
-            "", lock.root().tableAt("manifest").tables(manifestKey), markers);
-    return declaredRequirements.stream()
-            .allMatch(requirement ->
-                lockedRequirements.stream()
-                    .anyMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
-        && lockedRequirements.stream()
-            .allMatch(lockedRequirement ->
-                declaredRequirements.stream().anyMatch(lockedRequirement::matches));
   }
 }

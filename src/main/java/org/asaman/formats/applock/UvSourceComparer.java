@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -29,20 +29,24 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
   /// @param recorded the copy of those requirements in the lock
   /// @param uvSettings the `[tool.uv]` table of that project or script
   boolean matches(
-      Set<NormalizedUvRequirement> declared,
-      Set<NormalizedUvRequirement> recorded,
-      TomlTableReader uvSettings) {
+      List<Requirement> declared, List<RecordedRequirement> recorded, TomlTableReader uvSettings) {
     Map<ProjectName, List<TomlTableReader>> entries =
         TomlLockEntryParser.groupByName(lock.entries());
-    for (NormalizedUvRequirement requirement :
-        ignoresSources(rootSettings) ? Set.<NormalizedUvRequirement>of() : declared) {
+    for (Requirement requirement : declared) {
+      if (ignoresSources(rootSettings)
+          || !MarkerDialect.TEXT.mayHold(requirement.marker(), markers)) {
+        continue;
+      }
       List<TomlTableReader> locked =
-          entries.getOrDefault(requirement.projectName(), List.of()).stream()
+          entries.getOrDefault(requirement.name(), List.of()).stream()
               .map(entry -> entry.tableAt("source"))
               .toList();
       boolean hadSource =
           recorded.stream()
-              .anyMatch(old -> old.versionClauses().isEmpty() && old.matches(requirement));
+                  .anyMatch(old -> !old.hasVersions() && old.name().equals(requirement.name()))
+              && declared.stream()
+                  .noneMatch(
+                      other -> other.url().isPresent() && other.name().equals(requirement.name()));
       if (!locked.isEmpty() && !matches(requirement, hadSource, locked, uvSettings)) {
         return false;
       }
@@ -52,13 +56,14 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
 
   /// Compares one requirement with the `source` tables of its package.
   ///
-  /// @param hadSource whether the requirement had a URL, repository or path when it was locked
+  /// @param hadSource whether `[tool.uv.sources]` or a URL that is gone named a location when it
+  ///   was locked
   private boolean matches(
-      NormalizedUvRequirement requirement,
+      Requirement requirement,
       boolean hadSource,
       List<TomlTableReader> locked,
       TomlTableReader uvSettings) {
-    ProjectName name = requirement.projectName();
+    ProjectName name = requirement.name();
     TomlTableReader owner = listSources(uvSettings, name).isEmpty() ? rootSettings : uvSettings;
     List<TomlTableReader> sources = listSources(owner, name);
     if (!sources.isEmpty()) {
@@ -70,9 +75,8 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
               source -> locked.stream().anyMatch(entry -> matchesSource(entry, source, owner)));
     }
     if (requirement.url().isEmpty()) {
-      return !hadSource
-          || locked.stream()
-              .noneMatch(entry -> Stream.of("url", "git", "path").anyMatch(entry::has));
+      // Old versions of uv need no source for a workspace member.
+      return !hadSource || lock.memberFolders().containsKey(name);
     }
     return requirement
         .url()

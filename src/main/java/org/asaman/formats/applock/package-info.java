@@ -4,6 +4,10 @@
 ///
 /// Start at [DependencyFileReader]. [PackageManager] lists the formats.
 ///
+/// [OutdatedLockCheck] repeats each tool's own check. uv stores a copy of the project's
+/// requirements and settings, and the other tools store a [ManifestHash]. `./check tools` compares
+/// all this with the real tools.
+///
 /// [PackageInstallFilter] narrows only what a sync installs. So `--no-dev`, uv's environment
 /// variables and `--locked --extra` change neither the plan nor a generated file.
 package org.asaman.formats.applock;

@@ -1,8 +1,12 @@
 package org.asaman.formats.requirements;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A PEP 508 environment marker: the condition under which a requirement applies.
 ///
@@ -15,6 +19,12 @@ public sealed interface Marker {
 
   static Marker parse(String text) {
     return new MarkerParser(new Pep508Scanner(text)).parse();
+  }
+
+  /// Returns a marker that has this result in every environment, even one without variables.
+  static Marker of(boolean result) {
+    return new Comparison(
+        Operand.literal(""), result ? "in" : "not in", Operand.variable("os_name"));
   }
 
   /// Returns true if the marker holds in `environment`, which maps variables such as `os_name` to
@@ -31,9 +41,11 @@ public sealed interface Marker {
   ///   include the variable `extra`
   boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables);
 
-  /// Returns true if the marker uses `<`, `<=`, `>` or `>=` with a malformed version, as in
-  /// `python_version < "<3.10"`. Installers disagree on the result of such markers.
-  boolean hasInvalidVersionOrdering();
+  Stream<Comparison> comparisons();
+
+  /// Replaces each comparison, and drops those for which `replacement` returns empty. Returns empty
+  /// if nothing is left.
+  Optional<Marker> replace(Function<Comparison, Optional<Marker>> replacement);
 
   /// One side of a comparison: a variable such as `os_name`, or a string literal without its
   /// quotes.
@@ -79,7 +91,11 @@ public sealed interface Marker {
     @Override
     public boolean evaluate(
         Map<String, String> environment, Map<String, Set<String>> setVariables) {
-      String variable = left.isVariable() ? left.text() : right.text();
+      String variable = variable();
+      if (variable.equals("os_name") && left.text().isEmpty() && operator.endsWith("in")) {
+        // Every text contains the empty one.
+        return operator.equals("in");
+      }
       Set<String> members = setVariables.get(variable);
       if (members != null) {
         return variable.equals("extra") ? evaluateExtra(members) : evaluateMembership(members);
@@ -96,12 +112,33 @@ public sealed interface Marker {
           left.isVariable() ? right.text() : value);
     }
 
-    @Override
-    public boolean hasInvalidVersionOrdering() {
+    public static Comparison of(String variable, String operator, String literal) {
+      return new Comparison(Operand.variable(variable), operator, Operand.literal(literal));
+    }
+
+    /// Returns the name of the variable, on whichever side it is.
+    public String variable() {
+      return (left.isVariable() ? left : right).text();
+    }
+
+    public String literal() {
+      return (left.isVariable() ? right : left).text();
+    }
+
+    public Comparison withLiteral(String text) {
       return left.isVariable()
-          && VERSION_VARIABLES.contains(left.text())
-          && Set.of("<", "<=", ">", ">=").contains(operator)
-          && Version.tryParse(right.text()).isEmpty();
+          ? new Comparison(left, operator, Operand.literal(text))
+          : new Comparison(Operand.literal(text), operator, right);
+    }
+
+    @Override
+    public Stream<Comparison> comparisons() {
+      return Stream.of(this);
+    }
+
+    @Override
+    public Optional<Marker> replace(Function<Comparison, Optional<Marker>> replacement) {
+      return replacement.apply(this);
     }
 
     private static String lookUp(String variable, Map<String, String> environment) {
@@ -119,7 +156,7 @@ public sealed interface Marker {
     }
 
     private boolean evaluateExtra(Set<String> extras) {
-      boolean isSelected = extras.contains((left.isVariable() ? right : left).text());
+      boolean isSelected = extras.contains(literal());
       return applyOperator(isSelected, isSelected);
     }
 
@@ -191,8 +228,29 @@ public sealed interface Marker {
     }
 
     @Override
-    public boolean hasInvalidVersionOrdering() {
-      return operands.stream().anyMatch(Marker::hasInvalidVersionOrdering);
+    public Stream<Comparison> comparisons() {
+      return operands.stream().flatMap(Marker::comparisons);
+    }
+
+    @Override
+    public Optional<Marker> replace(Function<Comparison, Optional<Marker>> replacement) {
+      List<Marker> newOperands = new ArrayList<>();
+      List<String> newOperators = new ArrayList<>();
+      boolean followsOr = false;
+      for (int i = 0; i < operands.size(); i++) {
+        followsOr |= i > 0 && operators.get(i - 1).equals("or");
+        Optional<Marker> operand = operands.get(i).replace(replacement);
+        if (operand.isPresent()) {
+          if (!newOperands.isEmpty()) {
+            newOperators.add(followsOr ? "or" : "and");
+          }
+          newOperands.add(operand.get());
+          followsOr = false;
+        }
+      }
+      return newOperands.size() < 2
+          ? newOperands.stream().findFirst()
+          : Optional.of(new Compound(newOperands, newOperators));
     }
 
     @Override

@@ -75,6 +75,14 @@ public record Requirement(
     return new Requirement(name, extras, newSpecifier, marker, url);
   }
 
+  public Requirement withMarker(Optional<Marker> newMarker) {
+    return new Requirement(name, extras, specifier, newMarker, url);
+  }
+
+  public Requirement withExtras(SortedSet<String> newExtras) {
+    return new Requirement(name, newExtras, specifier, marker, url);
+  }
+
   public Requirement withoutUrl() {
     return new Requirement(name, extras, specifier, marker, Optional.empty());
   }

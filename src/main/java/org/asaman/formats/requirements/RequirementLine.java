@@ -173,6 +173,21 @@ public record RequirementLine(
     return Optional.empty();
   }
 
+  /// Returns a copy that applies everywhere. Only a release of an index keeps its target, and any
+  /// other requirement becomes an error.
+  public RequirementLine withoutMarker() {
+    RequirementTarget newTarget =
+        target instanceof RequirementTarget.Named(Requirement requirement)
+            ? new RequirementTarget.Named(requirement.withMarker(Optional.empty()))
+            : new RequirementTarget.Invalid(
+                target.name(),
+                Optional.empty(),
+                origin.problem(
+                    "pip and uv disagree on the marker of this requirement",
+                    Hint.of("change or remove the marker")));
+    return new RequirementLine(origin, newTarget, hashes, configSettings, files, index);
+  }
+
   /// Applies an entry of a constraints file (`-c`) to this requirement. The result has the version
   /// specifiers of both. If both list hashes, only the common hashes remain.
   RequirementLine withConstraint(

@@ -25,6 +25,10 @@ public record VersionSpecifier(Operator operator, String version) {
       this.symbol = symbol;
     }
 
+    public String symbol() {
+      return symbol;
+    }
+
     /// Returns the operator that `text` starts with, preferring the longest match.
     static Operator parsePrefix(String text) {
       return Arrays.stream(values())

@@ -60,6 +60,14 @@ public record VersionSpecifierSet(List<VersionSpecifier> clauses) {
     return matchesAllClauses(candidate, Version.tryParse(candidate));
   }
 
+  /// Returns true if both sets allow the same versions, such as `>=1,>=2` and `>=2.0`.
+  public boolean allowsSameVersions(VersionSpecifierSet other) {
+    return equals(other)
+        || BoundaryVersions.of(this + " " + other)
+            .flatMap(text -> Version.tryParse(text).stream())
+            .allMatch(version -> contains(version) == other.contains(version));
+  }
+
   /// Returns the newest matching version. Pre-releases are considered only if `prereleaseMode`
   /// allows them, a clause mentions one, or no final release matches.
   public Optional<Version> selectNewest(

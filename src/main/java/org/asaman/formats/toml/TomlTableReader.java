@@ -114,6 +114,12 @@ public final class TomlTableReader {
         file, ParsedTomlCache.get(text, () -> TomlTextParser.parse(file, text, hints)));
   }
 
+  /// Returns a table with one string, such as the value of an environment variable.
+  public static TomlTableReader of(String location, String key, String value) {
+    return new TomlTableReader(
+        location, new TomlNode(new Table(Map.of(key, new TomlNode(value, 1, 1))), 1, 1));
+  }
+
   /// Parses possibly corrupt TOML without throwing, and omits whatever cannot be parsed. Of a long
   /// corrupt text, it keeps only the lines that are valid by themselves. Line numbers may then be
   /// wrong.
@@ -323,6 +329,15 @@ public final class TomlTableReader {
       case LocalDate date -> Optional.of(date.atStartOfDay(ZoneOffset.UTC).toInstant());
       default -> throw typeError(key, "a date and time such as 2024-01-31T12:00:00Z");
     };
+  }
+
+  /// Returns the value at `key` as text. uv's `exclude-newer` may have any of these types.
+  public String stringBooleanOrTime(String key) {
+    return isString(key)
+        ? string(key)
+        : isBoolean(key)
+            ? String.valueOf(isTrue(key))
+            : requirePresent(key, optionalInstant(key)).toString();
   }
 
   /// Returns the sorted hashes of a PEP 751 file entry: `hashes = { sha256 = "…" }`.

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.BoundaryVersions;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
-import org.asaman.proof.buildsystem.metadata.RequirementSetComparer;
 
 /// Predicts the wheel that poetry-core builds from `[tool.poetry]`. The `setup.py` that old Poetry
 /// versions generate is ignored, because it only repeats those settings.
@@ -198,7 +198,7 @@ final class PoetryBackendSimulator implements BuildBackendSimulator {
                     && requirement.markers().isEmpty())
             .flatMap(requirement -> requirement.versionAlternatives().stream())
             .allMatch(specifiers ->
-                RequirementSetComparer.generateBoundaryVersions("2 " + specifiers)
+                BoundaryVersions.of("2 " + specifiers)
                     .anyMatch(version ->
                         version.matches("[01](\\..*)?") && specifiers.contains(version)));
   }

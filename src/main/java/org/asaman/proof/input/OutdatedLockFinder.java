@@ -21,7 +21,9 @@ public record OutdatedLockFinder(
   public Optional<UnreviewedFile> find(Path file, boolean hasNewDeclarations) {
     OutdatedLockCheck check =
         new OutdatedLockCheck(
-            files.parse(file), python.markers(), () -> UvConfigFiles.listWorkspaceOfLock(file));
+            files.parse(file),
+            python.markers(),
+            () -> UvConfigFiles.readForLock(file, files.environment()));
     Optional<Message> problem =
         check.describeProblem(PythonVersionName.of(python.version()).minor());
     if (problem.isEmpty()) {

@@ -20,6 +20,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
@@ -28,6 +29,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
@@ -236,6 +238,18 @@ public record WheelVerificationService(
     resolver.resolve(session, listener);
     if (options.checksAllPlatforms()) {
       resolver.addOtherPlatforms(session.inputs(), resolveGroupsAndExtras());
+    } else {
+      ParsedProjectFileCache files =
+          new ParsedProjectFileCache(buildService.environment(), options.groupsAndExtras());
+      for (InterpreterFilteredRequirements input : session.inputs()) {
+        if (DependencyFileReader.isLock(input.path())) {
+          files
+              .parse(input.path())
+              .requireSupportFor(
+                  session.python().markers(),
+                  Hint.of("or pass `--all-platforms` to verify the wheels of the other systems"));
+        }
+      }
     }
     // With `--since`, skip unchanged packages. A package that previously applied only to other
     // platforms still needs its rebuild.

@@ -98,13 +98,7 @@ public record InstallTarget(
         Optional.of(PathCanonicalizer.of(python.binary())).filter(_ -> !environment.exists());
     uv.warnings(request.build().packages().selection(), lines, newPython)
         .forEach(planner.listener()::warn);
-    if (!input.supportsEnvironment(python.markers())) {
-      planner
-          .listener()
-          .warn(
-              request.input() + " is not locked for this system, so packages may be missing",
-              Hint.of("add this system to `environments` in `[tool.uv]`, then run `uv lock`"));
-    }
+    input.requireSupportFor(python.markers());
     LocalPackages local = LocalPackages.of(request, part, lines, uv.installsEditable());
     environment
         .adapter()

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.applock.PipenvManifest;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -24,7 +25,7 @@ final class PipenvEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public Optional<Path> parentOfNewEnvironment(PackageManagerRunner runner) {
-    // Read the environment variables and the Pipfile directly, because Pipenv has no command that
+    // Read the environment variables and the manifest directly, because Pipenv has no command that
     // prints its settings.
     PackageManagerConfigReader settings =
         new PackageManagerConfigReader(runner.project(), runner.host().environment(), Map.of());
@@ -33,8 +34,8 @@ final class PipenvEnvironmentAdapter implements EnvironmentAdapter {
             .environmentVariable("PIPENV_VENV_IN_PROJECT")
             .map(value -> value.matches("(?i)1|true|yes|on"))
             .or(() ->
-                PackageManagerConfigReader.readTomlIfExists(runner.project().resolve("Pipfile"))
-                    .map(file -> file.tableOrEmpty("pipenv"))
+                PipenvManifest.readIn(runner.project())
+                    .map(PipenvManifest::settings)
                     .filter(table -> table.isBoolean("venv_in_project"))
                     .map(table -> table.isTrue("venv_in_project")))
             .orElseGet(() -> FileAccessTracker.isDirectory(runner.project().resolve(".venv")));

@@ -31,7 +31,7 @@ public final class DefaultGroups {
         statesGroups
             ? table.orElseThrow().defaultGroups()
             : PackageManager.of(input).isProjectLock(input)
-                && PackageManager.of(input).lockAdapter().hasDefaultGroups()
+                && PackageManager.ownerOf(input).lockAdapter().hasDefaultGroups()
                 && SyncTableConverter.isNeverSynced(input);
     names = new Lazy<>(() -> isEnabled ? read(input) : Set.of());
   }

@@ -68,7 +68,7 @@ public record OutdatedInputCheck(SyncProject project, ProgressListener listener)
         new OutdatedLockCheck(
             project.input(),
             project.targets().getFirst().markers(),
-            () -> UvConfigFiles.listWorkspaceOfLock(request.input()));
+            () -> UvConfigFiles.readForLock(request.input(), project.files().environment()));
     Optional<Message> problem = drift.describeProblem(oldestPython(project));
     if (problem.isEmpty()) {
       return drift;

@@ -35,6 +35,7 @@ record RequirementSelector(
     for (LinuxTargetPlatform platform : request.kind().platforms()) {
       for (String version : request.kind().pythons()) {
         LockedInterpreter python = interpreter(request, version, platform);
+        files.parse(request.input()).requireSupportFor(python.markers(host));
         InterpreterFilteredRequirements input = requirements(request, python);
         targets.add(
             new SyncTarget(

@@ -305,11 +305,12 @@ final class DependencyFileReaderTest {
           uv.lock     | version = 1                                                                          | :1:1: the lock file has no entry for the project itself
           uv.lock     | version = 1\\n[[package]]\\nname = "p"\\nsource = { virtual = "." }\\ndependencies = [{ name = "q" }] | :5:19: q is required, but missing from the lock file
           pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\n[packages.archive]\\nurl = "https:a.tar.gz"\\nhashes = { sha256 = "%s" } | :5:1: 'url': 'https:a.tar.gz' is not an http or https URL
-          pylock.toml | lock-version = "1.1" | :1:1: unsupported pylock.toml version 1.1
-          uv.lock     | version = 1\\nrevision = 6 | :2:1: unsupported uv.lock revision 6
+          pylock.toml | lock-version = "1.1"\\n[[packages]]\\nvariant = "v3" | :3:1: pylock.toml version 1.1 has the new key 'variant'
+          uv.lock     | version = 1\\nrevision = 6\\n[[package]]\\ndependencies = [{ when = 1 }] | :4:19: uv.lock revision 6 has the new key 'when'
           uv.lock     | version = 1\\nrevision = 5\\nrequires-preview-features = ["wheel-variants"] | :3:1: unsupported preview features of uv: wheel-variants
-          poetry.lock | [metadata]\\nlock-version = "2.2" | :2:1: unsupported poetry.lock version 2.2
-          pdm.lock    | [metadata]\\nlock_version = "4.6.0" | :2:1: unsupported pdm.lock version 4.6.0
+          poetry.lock | [metadata]\\nlock-version = "2.2"\\n[[package]]\\nsource.pin = 1 | :4:1: poetry.lock version 2.2 has the new key 'pin'
+          pdm.lock    | [metadata]\\nlock_version = "4.7.0" | :2:1: unsupported pdm.lock version 4.7.0
+          pdm.lock    | [metadata]\\nlock_version = "4.6.1"\\nonly = 1 | :3:1: pdm.lock version 4.6.1 has the new key 'only'
           poetry.lock | x = 1                                                                                | :1:1: has no 'metadata'
           poetry.lock | [metadata]\\nlock-version = "3.0"                                                    | :2:1: unsupported poetry.lock version 3.0
           """)

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.asaman.formats.toml.TomlTableReader;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +69,7 @@ final class UvSourceComparerTest {
             new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS)
                 .parse(lock),
             Map.of("os_name", "posix"),
-            List::of);
+            () -> new UvProjectConfig(List.of(), TomlTableReader.parse("", ""), List.of()));
 
     assertThat(check.detectableChanges()).isEqualTo(OutdatedLockCheck.DetectableChanges.ALL);
     assertThat(check.changedSettings()).isEqualTo(isCurrent ? List.of() : List.of("sources"));

@@ -18,7 +18,6 @@ import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.config.DependencyCooldown;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -28,6 +27,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
+import org.asaman.formats.requirements.DependencyCooldown;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.formats.config.DependencyCooldown;
+import org.asaman.formats.requirements.DependencyCooldown;
 
 /// The cutoff date for resolving build requirements, and the reason it was chosen.
 ///

@@ -358,11 +358,11 @@ public final class PipAndUvSettingsReader {
     List<Setting> cutoffs = new ArrayList<>();
     if (file.has("exclude-newer")) {
       addOrWarn(
-          cutoffs, file.file(), Kind.EXCLUDE_NEWER, readExcludeNewerText(file, "exclude-newer"));
+          cutoffs, file.file(), Kind.EXCLUDE_NEWER, file.stringBooleanOrTime("exclude-newer"));
     }
     TomlTableReader cutoffsByTool = file.tableOrEmpty("exclude-newer-package");
     for (String name : cutoffsByTool.keys()) {
-      String value = name + "=" + readExcludeNewerText(cutoffsByTool, name);
+      String value = name + "=" + cutoffsByTool.stringBooleanOrTime(name);
       addOrWarn(cutoffs, file.file(), Kind.EXCLUDE_NEWER_PACKAGE, value);
     }
     return cutoffs;
@@ -406,14 +406,6 @@ public final class PipAndUvSettingsReader {
                     entry.parseRequired("requirement", Requirement::parse),
                     entry.parseEach("hashes", Hash::parse)))
         .forEach(constraint -> addConstraint(constraint, file.file()));
-  }
-
-  private static String readExcludeNewerText(TomlTableReader table, String key) {
-    return table.isString(key)
-        ? table.string(key)
-        : table.isBoolean(key)
-            ? String.valueOf(table.isTrue(key))
-            : table.optionalInstant(key).orElseThrow().toString();
   }
 
   private static List<String> toKeyValuePairs(TomlTableReader table) {

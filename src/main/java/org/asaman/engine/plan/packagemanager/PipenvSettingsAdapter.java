@@ -10,6 +10,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.applock.PipenvManifest;
 import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -17,14 +18,14 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Reads the index and build settings of Pipenv.
 final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
 
-  /// Reads the package indexes from a Pipfile's `[[source]]` tables. The first one is the default
+  /// Reads the package indexes from the manifest's `source` tables. The first one is the default
   /// for packages that do not specify an index.
   @Override
   public List<ConfiguredPackageIndex> readIndexes(
       PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
     List<ConfiguredPackageIndex> sources =
-        readPipfile(settings)
-            .map(file -> readSources(file, settings, publicIndex))
+        PipenvManifest.readIn(settings.folder())
+            .map(manifest -> readSources(manifest, settings, publicIndex))
             .orElse(List.of());
     return sources.isEmpty()
         ? List.of(new ConfiguredPackageIndex("pypi", mirror(settings), Role.MAIN))
@@ -32,32 +33,33 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
   }
 
   private static List<ConfiguredPackageIndex> readSources(
-      TomlTableReader file, PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
-    List<TomlTableReader> groups =
-        file.keys().stream().filter(file::isTable).map(file::table).toList();
+      PipenvManifest manifest,
+      PackageManagerConfigReader settings,
+      Supplier<IndexUrl> publicIndex) {
     Role secondaryRole =
-        file.tableOrEmpty("pipenv").isTrue("install_search_all_sources")
-            ? Role.EXTRA
-            : Role.EXPLICIT;
+        manifest.settings().isTrue("install_search_all_sources") ? Role.EXTRA : Role.EXPLICIT;
     List<ConfiguredPackageIndex> sources = new ArrayList<>();
-    for (TomlTableReader entry : file.tables("source")) {
+    for (TomlTableReader entry : manifest.sources()) {
       String name = entry.optionalString("name").orElse("");
       String text =
           NetworkShares.requireAllowed(
-              settings.expandVariables(entry.string("url")), settings.folder().resolve("Pipfile"));
-      IndexUrl url = PackageManagerConfigReader.parseIndexUrl(text, settings.folder(), file.file());
+              settings.expandVariables(entry.string("url")), Path.of(entry.file()));
+      IndexUrl url =
+          PackageManagerConfigReader.parseIndexUrl(text, settings.folder(), entry.file());
       Optional<IndexUrl> index =
           url.equalsIgnoringCredentials(publicIndex.get()) ? mirror(settings) : Optional.of(url);
       sources.add(
           new ConfiguredPackageIndex(name, index, sources.isEmpty() ? Role.MAIN : secondaryRole)
-              .withPinnedPackages(settings.findPinnedPackages(groups, "index", name)));
+              .withPinnedPackages(
+                  settings.findPinnedPackages(manifest.packageTables(), "index", name)));
     }
     return sources;
   }
 
   @Override
   public boolean declaresIndexes(Path project) {
-    return FileAccessTracker.exists(project.resolve("Pipfile"));
+    return FileAccessTracker.exists(project.resolve("Pipfile"))
+        || PackageManagerConfigReader.readToolTable(project, "pipenv").has("source");
   }
 
   @Override
@@ -68,10 +70,10 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
   @Override
   public void warnAboutIgnoredSettings(
       PackageManagerConfigReader settings, UnsupportedSettingDetector ignoredSettings) {
-    readPipfile(settings)
-        .ifPresent(file ->
+    PipenvManifest.readIn(settings.folder())
+        .ifPresent(manifest ->
             ignoredSettings.warnIfSet(
-                file.tableAt("pipenv"),
+                manifest.settings(),
                 "cool-down-period",
                 UnsupportedSettingDetector.EXCLUDE_NEWER_HINT));
   }
@@ -81,9 +83,5 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
         .environmentVariable("PIPENV_PYPI_MIRROR")
         .map(url ->
             PackageManagerConfigReader.parseIndexUrl(url, settings.folder(), "PIPENV_PYPI_MIRROR"));
-  }
-
-  private static Optional<TomlTableReader> readPipfile(PackageManagerConfigReader settings) {
-    return PackageManagerConfigReader.readTomlIfExists(settings.folder().resolve("Pipfile"));
   }
 }

@@ -9,17 +9,24 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.applock.UvProjectConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.project.DirectoryLister;
+import org.asaman.formats.project.WorkspaceGlobs;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds uv's configuration files and the members of a uv workspace.
 public record UvConfigFiles(PackageManagerConfigReader settings) {
+  /// The settings that uv records in its lock, by the environment variable that can set each.
+  private static final Map<String, String> RESOLVER_SETTINGS =
+      Map.of(
+          "UV_EXCLUDE_NEWER", "exclude-newer",
+          "UV_FORK_STRATEGY", "fork-strategy",
+          "UV_PRERELEASE", "prerelease",
+          "UV_RESOLUTION", "resolution");
+
   /// Returns uv's project, user and system settings, in order of precedence. Honors
   /// `UV_CONFIG_FILE` and `UV_NO_CONFIG`.
   public List<TomlTableReader> readAll(TomlTableReader projectSettings) {
@@ -99,13 +106,23 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
     return settings.folder();
   }
 
-  /// Returns the root and member folders of the uv workspace, if `lock` is in its root folder.
-  /// Otherwise returns an empty list.
-  public static List<Path> listWorkspaceOfLock(Path lock) {
+  /// Returns the workspace and the settings with which uv would check `lock`.
+  public static UvProjectConfig readForLock(Path lock, Map<String, String> environment) {
     PackageManagerConfigReader settings =
-        PackageManagerConfigReader.forInputFile(lock, Map.of(), Map.of());
-    List<Path> folders = new UvConfigFiles(settings).workspaceProjects();
-    return folders.getFirst().equals(settings.folder()) ? folders : List.of();
+        PackageManagerConfigReader.forInputFile(lock, environment, Map.of());
+    UvConfigFiles files = new UvConfigFiles(settings);
+    List<Path> folders = files.workspaceProjects();
+    List<TomlTableReader> personalSettings =
+        new ArrayList<>(files.readAll(files.readInheritedSettings()));
+    RESOLVER_SETTINGS.forEach((variable, setting) ->
+        settings
+            .environmentVariable(variable)
+            .ifPresent(
+                value -> personalSettings.add(TomlTableReader.of(variable, setting, value))));
+    return new UvProjectConfig(
+        folders.getFirst().equals(settings.folder()) ? folders : List.of(),
+        files.readProjectSettings(),
+        personalSettings);
   }
 
   /// Returns the workspace root, followed by the folders of its members.
@@ -115,47 +132,11 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
   }
 
   private static List<Path> findMembers(Path root) {
-    List<Path> excludedFolders = expandWorkspaceGlobs(root, "exclude");
-    return expandWorkspaceGlobs(root, "members").stream()
+    TomlTableReader workspace =
+        PackageManagerConfigReader.readToolTable(root, "uv").tableOrEmpty("workspace");
+    List<Path> excludedFolders = WorkspaceGlobs.expand(root, workspace, "exclude");
+    return WorkspaceGlobs.expand(root, workspace, "members").stream()
         .filter(folder -> !excludedFolders.contains(folder))
-        .toList();
-  }
-
-  private static List<Path> expandWorkspaceGlobs(Path root, String key) {
-    return PackageManagerConfigReader.readToolTable(root, "uv")
-        .tableOrEmpty("workspace")
-        .parseEach(
-            key,
-            pattern -> {
-              List<Path> folders = List.of(root);
-              for (Path segment : Path.of(pattern).normalize()) {
-                folders =
-                    folders.stream()
-                        .flatMap(folder -> expandGlobSegment(folder, segment.toString()).stream())
-                        .toList();
-              }
-              return folders;
-            })
-        .stream()
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  private static List<Path> expandGlobSegment(Path folder, String pattern) {
-    if (pattern.equals("..")) {
-      return List.of(folder.resolve(pattern).normalize());
-    }
-    if (pattern.equals("**")) {
-      return Stream.concat(
-              Stream.of(folder),
-              expandGlobSegment(folder, "[!.]*").stream()
-                  .filter(child -> !Files.isSymbolicLink(child))
-                  .flatMap(child -> expandGlobSegment(child, pattern).stream()))
-          .toList();
-    }
-    return ExceptionTranslator.read(folder, () -> DirectoryLister.list(folder)).stream()
-        .filter(FileAccessTracker::isDirectory)
-        .filter(entry -> ConfiguredPackageIndex.compileGlob(pattern).matches(entry.getFileName()))
         .toList();
   }
 

@@ -57,12 +57,10 @@ public record DeclaredRequirement(
           new Marker.Compound(
               operands.stream().map(DeclaredRequirement::normalizeMarker).toList(), operators);
       case Marker.Comparison comparison
-          when variableNameOf(comparison).equals("platform_system")
+          when comparison.variable().equals("platform_system")
               && comparison.operator().matches("==|!=")
-              && literalValueOf(comparison)
-                  .matches("Windows|Darwin|Linux|AIX|Emscripten|Android") -> {
-        String platform =
-            literalValueOf(comparison).replace("Windows", "win32").toLowerCase(Locale.ROOT);
+              && comparison.literal().matches("Windows|Darwin|Linux|AIX|Emscripten|Android") -> {
+        String platform = comparison.literal().replace("Windows", "win32").toLowerCase(Locale.ROOT);
         yield Marker.parse("sys_platform " + comparison.operator() + " '" + platform + "'");
       }
       case Marker.Comparison comparison -> comparison;
@@ -144,9 +142,9 @@ public record DeclaredRequirement(
   /// Returns the extra names in this requirement's markers, such as `test` for `extra == 'test'`.
   public Stream<String> findExtraNames() {
     return markers.stream()
-        .flatMap(DeclaredRequirement::streamComparisons)
-        .filter(comparison -> variableNameOf(comparison).equals("extra"))
-        .map(DeclaredRequirement::literalValueOf);
+        .flatMap(Marker::comparisons)
+        .filter(comparison -> comparison.variable().equals("extra"))
+        .map(Marker.Comparison::literal);
   }
 
   /// Returns true if this requirement may apply even when no extras are requested.
@@ -157,9 +155,9 @@ public record DeclaredRequirement(
   private static boolean mayHoldWithoutExtras(Marker marker) {
     return switch (marker) {
       case Marker.Comparison comparison ->
-          !variableNameOf(comparison).equals("extra")
+          !comparison.variable().equals("extra")
               || !comparison.operator().equals("==")
-              || literalValueOf(comparison).isEmpty();
+              || comparison.literal().isEmpty();
       case Marker.Compound(List<Marker> operands, List<String> operators) ->
           operators.contains("or")
               ? operands.stream().anyMatch(DeclaredRequirement::mayHoldWithoutExtras)
@@ -173,21 +171,5 @@ public record DeclaredRequirement(
 
   public boolean isOptional() {
     return findExtraNames().findAny().isPresent();
-  }
-
-  private static Stream<Marker.Comparison> streamComparisons(Marker marker) {
-    return switch (marker) {
-      case Marker.Comparison comparison -> Stream.of(comparison);
-      case Marker.Compound(List<Marker> operands, _) ->
-          operands.stream().flatMap(DeclaredRequirement::streamComparisons);
-    };
-  }
-
-  static String variableNameOf(Marker.Comparison comparison) {
-    return (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
-  }
-
-  static String literalValueOf(Marker.Comparison comparison) {
-    return (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
   }
 }

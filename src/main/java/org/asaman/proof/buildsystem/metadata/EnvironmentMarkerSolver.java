@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.BoundaryVersions;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Marker.Comparison;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -123,16 +124,15 @@ final class EnvironmentMarkerSolver {
   /// Returns true if `comparison` must hold whenever `assumption` holds. For example, `os_name !=
   /// "posix"` follows from `os_name == "nt"`.
   private static boolean followsFrom(Comparison comparison, Comparison assumption) {
-    String variable = DeclaredRequirement.variableNameOf(comparison);
+    String variable = comparison.variable();
     return Stream.of(comparison, assumption)
             .allMatch(candidate -> candidate.left().isVariable() != candidate.right().isVariable())
         && assumption.operator().equals("==")
-        && DeclaredRequirement.variableNameOf(assumption).equals(variable)
+        && assumption.variable().equals(variable)
         && (STRING_MARKER_VARIABLES.contains(variable)
-            || (variable.equals("extra")
-                && DeclaredRequirement.literalValueOf(comparison).isEmpty()))
+            || (variable.equals("extra") && comparison.literal().isEmpty()))
         && comparison.operator().matches("==|!=|(not )?in")
-        && comparison.evaluate(Map.of(variable, DeclaredRequirement.literalValueOf(assumption)));
+        && comparison.evaluate(Map.of(variable, assumption.literal()));
   }
 
   private static boolean isPythonVersionRange(Comparison comparison) {
@@ -159,17 +159,15 @@ final class EnvironmentMarkerSolver {
     String versionBounds =
         comparisons
             .filter(EnvironmentMarkerSolver::isPythonVersionRange)
-            .map(DeclaredRequirement::literalValueOf)
+            .map(Marker.Comparison::literal)
             .distinct()
             .collect(Collectors.joining(" "));
     if (versionBounds.isEmpty()) {
       return List.of(Map.of());
     }
     consumeSteps(20 * versionBounds.length());
-    return RequirementSetComparer.generateBoundaryVersions(
-            "3.0 " + versionBounds + " " + requiresPython.map(Object::toString).orElse(""))
-        .map(text -> String.join(".", List.of((text + ".0.0").split("\\.")).subList(0, 3)))
-        .distinct()
+    return BoundaryVersions.ofPython(
+            versionBounds + " " + requiresPython.map(Object::toString).orElse(""))
         .filter(fullVersion ->
             NUMERIC_VERSION_PATTERN.matcher(fullVersion).matches()
                 && requiresPython.map(specifiers -> specifiers.contains(fullVersion)).orElse(true))

@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.BoundaryVersions;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -24,9 +22,6 @@ public final class RequirementSetComparer {
   private static final int MAX_CANDIDATES_PER_PACKAGE = 200;
   private static final int MAX_EXPANDED_REQUIREMENTS = 20_000;
   private static final int MAX_EXTRA_NESTING_DEPTH = 6;
-  private static final Pattern VERSION_PATTERN = Pattern.compile("\\d[\\w.!+-]*");
-  private static final Pattern RELEASE_SEGMENT_PATTERN =
-      Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,5}");
 
   private static final Marker ALWAYS_TRUE_MARKER = Marker.parse("python_version >= '0'");
   private static final Marker ALWAYS_FALSE_MARKER = Marker.parse("python_version < '0'");
@@ -147,16 +142,13 @@ public final class RequirementSetComparer {
               operands.stream().map(operand -> substituteExtra(operand, extra)).toList(),
               operators);
       case Marker.Comparison comparison
-          when DeclaredRequirement.variableNameOf(comparison).equals("extra")
-              && comparison.operator().matches("==|!=") ->
-          DeclaredRequirement.literalValueOf(comparison).equals(extra)
-                  == comparison.operator().equals("==")
+          when comparison.variable().equals("extra") && comparison.operator().matches("==|!=") ->
+          comparison.literal().equals(extra) == comparison.operator().equals("==")
               ? ALWAYS_TRUE_MARKER
               : ALWAYS_FALSE_MARKER;
       // This comparison tests the extra being expanded, not the extra that the user requested.
       // Replace it with a placeholder that cannot match an ordinary `extra` comparison.
-      case Marker.Comparison comparison
-          when DeclaredRequirement.variableNameOf(comparison).equals("extra") ->
+      case Marker.Comparison comparison when comparison.variable().equals("extra") ->
           new Marker.Comparison(
               Marker.Operand.variable("extra " + extra),
               "==",
@@ -194,7 +186,7 @@ public final class RequirementSetComparer {
     return first.isEmpty() == second.isEmpty()
         && combinedText.length() < 2000
         && mentionsPrerelease(first) == mentionsPrerelease(second)
-        && generateBoundaryVersions(combinedText)
+        && BoundaryVersions.of(combinedText)
             .flatMap(text -> Version.tryParse(text).stream())
             .allMatch(version ->
                 first.stream().anyMatch(specifiers -> specifiers.contains(version))
@@ -204,32 +196,10 @@ public final class RequirementSetComparer {
   /// Returns true if any specifier contains a pre-release version, which makes installers accept
   /// pre-releases.
   private static boolean mentionsPrerelease(List<VersionSpecifierSet> specifierSets) {
-    return VERSION_PATTERN
+    return BoundaryVersions.VERSION_PATTERN
         .matcher(specifierSets.toString())
         .results()
         .flatMap(match -> Version.tryParse(match.group()).stream())
         .anyMatch(Version::isPrerelease);
-  }
-
-  /// Returns sample versions at, just below and just above each version number in the text. For
-  /// example, the samples for `>=1.2` include `1.1.999`, `1.2` and `1.3`.
-  public static Stream<String> generateBoundaryVersions(String text) {
-    Set<String> boundaryVersions = new TreeSet<>(Set.of("0.0.1", "99999999"));
-    for (Matcher version = VERSION_PATTERN.matcher(text); version.find(); ) {
-      boundaryVersions.add(version.group());
-      Matcher release = RELEASE_SEGMENT_PATTERN.matcher(version.group());
-      if (release.lookingAt()) {
-        String prefix = "";
-        for (String part : (release.group() + ".0").split("\\.", -1)) {
-          long number = Long.parseLong(part);
-          boundaryVersions.add(prefix + number);
-          boundaryVersions.add(prefix + (number + 1));
-          boundaryVersions.add(prefix + number + ".0.0.1");
-          boundaryVersions.add(prefix + Math.max(0, number - 1) + ".999");
-          prefix += part + ".";
-        }
-      }
-    }
-    return boundaryVersions.stream();
   }
 }

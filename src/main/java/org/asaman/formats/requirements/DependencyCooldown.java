@@ -1,4 +1,4 @@
-package org.asaman.formats.config;
+package org.asaman.formats.requirements;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package org.asaman.formats.config;
+package org.asaman.formats.requirements;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
