@@ -61,16 +61,21 @@ public record UpdateCheckResult(
 
   /// Returns a copy with one more observation on the release as a whole.
   public UpdateCheckResult with(Observation aspect) {
-    return copyWith(union(release, List.of(aspect)), coversQuickCheck);
+    return copyWith(union(release, List.of(aspect)), coversQuickCheck, description);
+  }
+
+  public UpdateCheckResult with(UpdateRemark remark) {
+    return copyWith(release, coversQuickCheck, description.with(remark));
   }
 
   /// Returns a copy with `coversQuickCheck` set, so that it overrides the comparison of the wheel
   /// with its sdist. The flag stays false if no file of the update was checked.
   public UpdateCheckResult coveringQuickCheck() {
-    return copyWith(release, !files.isEmpty());
+    return copyWith(release, !files.isEmpty(), description);
   }
 
-  private UpdateCheckResult copyWith(List<Observation> release, boolean coversQuickCheck) {
+  private UpdateCheckResult copyWith(
+      List<Observation> release, boolean coversQuickCheck, UpdateDescription description) {
     return new UpdateCheckResult(
         previous,
         comparison,

@@ -46,6 +46,17 @@ public record UpdateDescription(
         Optional.empty());
   }
 
+  UpdateDescription with(UpdateRemark remark) {
+    return new UpdateDescription(
+        isNewPackage,
+        size,
+        Stream.concat(remarks.stream(), Stream.of(remark)).distinct().toList(),
+        previousCommit,
+        diffs,
+        equalPaths,
+        unreadSubmodule);
+  }
+
   /// Merges the descriptions of two wheels of the same release, using the larger of their two diff
   /// sizes.
   UpdateDescription merge(UpdateDescription other) {

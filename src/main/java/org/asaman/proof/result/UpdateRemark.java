@@ -11,6 +11,7 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 public record UpdateRemark(Kind kind, String subject) {
   /// The kinds of remark, most important first.
   public enum Kind {
+    CONFLICT("conflict, because %s"),
     RECENT("released %s ago"),
     MOVED("moved to %s"),
     TEST_PROCESS("a test starts a process in %s"),

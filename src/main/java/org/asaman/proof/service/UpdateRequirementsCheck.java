@@ -21,6 +21,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageUpdate;
+import org.asaman.proof.check.update.PinConflictFinder;
 import org.asaman.proof.check.update.UnpinnedRequirementFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.VerifyTargets;
@@ -35,7 +36,8 @@ record UpdateRequirementsCheck(
     ParsedProjectFileCache files,
     PythonInterpreter python,
     PublishedDistributionFetcher fetcher) {
-  /// Returns the releases with the facts on their hidden and unpinned dependencies added.
+  /// Returns the releases with the facts on their hidden and unpinned dependencies added, and with
+  /// a remark on each pin that they contradict.
   List<CheckedRelease> run(List<CheckedRelease> releases) throws InterruptedException {
     Map<Release, PackageUpdate> updates = new HashMap<>();
     releases.forEach(release ->
@@ -43,12 +45,14 @@ record UpdateRequirementsCheck(
             .findFirst()
             .ifPresent(update -> updates.put(release.dependency().release(), update)));
     Map<Release, List<Observation>> facts = new HashMap<>();
+    List<PinConflictFinder.Conflict> conflicts = new ArrayList<>();
     for (Path file : targets.dependencyFiles()) {
       List<Release> updated =
           listPins(listLines(file)).filter(updates::containsKey).distinct().toList();
       if (updated.isEmpty()) {
         continue;
       }
+      conflicts.addAll(createPinConflictFinder(file).find(updates));
       HiddenRequirementFinder hidden = createHiddenRequirementFinder(file, updates);
       Optional<UnpinnedRequirementFinder> unpinned = createUnpinnedRequirementFinder(file);
       for (Release release : updated) {
@@ -63,7 +67,31 @@ record UpdateRequirementsCheck(
     return releases.stream()
         .map(release ->
             addFacts(release, facts.getOrDefault(release.dependency().release(), List.of())))
+        .map(release -> addRemarks(release, conflicts))
         .toList();
+  }
+
+  private static CheckedRelease addRemarks(
+      CheckedRelease release, List<PinConflictFinder.Conflict> conflicts) {
+    for (PinConflictFinder.Conflict conflict : conflicts) {
+      if (List.of(conflict.dependent(), conflict.dependency())
+          .contains(release.dependency().release())) {
+        release =
+            release.mapResults(result ->
+                result.withUpdate(result.update().orElseThrow().with(conflict.toRemark())));
+      }
+    }
+    return release;
+  }
+
+  private PinConflictFinder createPinConflictFinder(Path file) {
+    List<RequirementLine> lines =
+        listLines(file).stream()
+            .filter(line ->
+                listPins(List.of(line))
+                    .noneMatch(targets.resolvedInputs().otherPlatformReleases()::contains))
+            .toList();
+    return new PinConflictFinder(files.parse(file), lines, python.markers(), fetcher);
   }
 
   private static CheckedRelease addFacts(CheckedRelease release, List<Observation> facts) {

@@ -7,16 +7,20 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
@@ -49,6 +53,29 @@ record RequirementMetadataReader(PublishedDistributionFetcher fetcher, Release r
           .readMetadataFile(wheel.findDistInfoDirectory(own) + "METADATA")
           .orElse(new byte[0]);
     }
+  }
+
+  /// Reads the metadata of an update's wheel, or of its sdist if it has none.
+  static byte[] readMetadata(PackageUpdate update, PublishedDistributionFetcher fetcher) {
+    return update.origin() == PackageUpdate.WheelOrigin.UNBUILT
+        ? new RequirementMetadataReader(fetcher, update.release()).fetchMetadata(update.source())
+        : readMetadata(update.name().release(), update.wheel());
+  }
+
+  /// Returns the requirements in a release's metadata that apply to the target Python, with the
+  /// extras that the project's `lines` request.
+  static List<Requirement> select(
+      byte[] metadata, Release release, List<RequirementLine> lines, Map<String, String> markers) {
+    Set<String> extras =
+        lines.stream()
+            .filter(line -> line.allows(release))
+            .flatMap(line -> line.target().extras().stream())
+            .collect(Collectors.toSet());
+    return WheelDeclarations.parseRequirements(metadata)
+        .flatMap(declared -> Requirement.tryParseLeniently(declared.text()).stream())
+        .filter(requirement ->
+            ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras)).orElse(true))
+        .toList();
   }
 
   byte[] fetchMetadata(DistributionFile file) {

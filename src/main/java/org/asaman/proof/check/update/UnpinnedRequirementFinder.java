@@ -6,11 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -40,9 +37,9 @@ public record UnpinnedRequirementFinder(
   /// Returns an observation for each such dependency of the update.
   public List<Observation> collect(PackageUpdate update) {
     Release release = update.release();
-    Set<String> extras = listExtras(lines, release);
     Supplier<List<Requirement>> oldRequirements = new Lazy<>(() -> readOldRequirements(update));
-    return select(readMetadata(update), extras).stream()
+    byte[] metadata = RequirementMetadataReader.readMetadata(update, fetcher);
+    return RequirementMetadataReader.select(metadata, release, lines, markers).stream()
         .filter(requirement -> !requirement.name().equals(release.name()) && !isPinned(requirement))
         .filter(requirement -> needsOtherVersion(requirement, oldRequirements.get()))
         .map(requirement ->
@@ -56,13 +53,6 @@ public record UnpinnedRequirementFinder(
                     .toFinding(release),
                 Set.of(Fact.NEEDS_UNPINNED_DEPENDENCY)))
         .toList();
-  }
-
-  private static Set<String> listExtras(List<RequirementLine> lines, Release release) {
-    return lines.stream()
-        .filter(line -> line.allows(release))
-        .flatMap(line -> line.target().extras().stream())
-        .collect(Collectors.toSet());
   }
 
   /// Whether a line decides the version, or the project has already pinned one that will do.
@@ -105,12 +95,6 @@ public record UnpinnedRequirementFinder(
         .orElse(true);
   }
 
-  private byte[] readMetadata(PackageUpdate update) {
-    return update.origin() == PackageUpdate.WheelOrigin.UNBUILT
-        ? fetchMetadata(update.release(), update.source())
-        : RequirementMetadataReader.readMetadata(update.name().release(), update.wheel());
-  }
-
   /// Reads the requirements of the replaced release from its oldest wheel, or else from its sdist.
   /// Returns none if the index has lost the release.
   private List<Requirement> readOldRequirements(PackageUpdate update) {
@@ -122,21 +106,11 @@ public record UnpinnedRequirementFinder(
                 .filter(file -> file.mayHaveAnyHash(old.sdistHashes()))
                 .min(RequirementMetadataReader.OLDEST_WHEEL_FIRST)
                 .map(file ->
-                    select(
-                        fetchMetadata(old.release(), file),
-                        listExtras(earlierLines, old.release()))))
+                    RequirementMetadataReader.select(
+                        new RequirementMetadataReader(fetcher, old.release()).fetchMetadata(file),
+                        old.release(),
+                        earlierLines,
+                        markers)))
         .orElse(List.of());
-  }
-
-  private byte[] fetchMetadata(Release release, DistributionFile file) {
-    return new RequirementMetadataReader(fetcher, release).fetchMetadata(file);
-  }
-
-  private List<Requirement> select(byte[] metadata, Set<String> extras) {
-    return WheelDeclarations.parseRequirements(metadata)
-        .flatMap(declared -> Requirement.tryParseLeniently(declared.text()).stream())
-        .filter(requirement ->
-            ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras)).orElse(true))
-        .toList();
   }
 }
