@@ -9,11 +9,11 @@ import re
 import sys
 from pathlib import Path
 
+from harness import CHECKOUT
 from harness.checkouts import compile_java_helper, find_built_program
 
 PYTHON = Path(sys.executable).resolve()
-# Pin PDM's dependency hishel, because this PDM version does not work with hishel 2.
-PINS = ["poetry==2.5.3", "pdm==2.29.4", "hishel==1.4.0", "pipenv==2026.14.2", "pip==26.3.1"]
+PINS = re.findall(r"(?m)^\w+==.*", (CHECKOUT / "tools/pins/lock-tools.txt").read_text())
 
 
 def install_programs(shared, name, packages):
