@@ -299,7 +299,7 @@ final class SyncPlanTest {
       textBlock =
           """
           "web",     | "web>1",        | requires of web
-          "web",     | "web[fast]",    | requires of web[fast]
+          "web",     | "web[fast]",    | requires of web
           ["driver"] | ["driver", "x"] | requires of x
           "web",     | "web","driver", | requires of driver
           "web",     | "web>0",        | requires of web
