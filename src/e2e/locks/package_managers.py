@@ -148,7 +148,7 @@ class Pipenv(PackageManager):
 
     def install_command(self, app, groups, extras):
         categories = ["packages", *("dev-packages" if name == "dev" else name for name in groups or [])]
-        return f"pipenv sync --categories '{' '.join(categories)}'" + format_options("--extras", extras)
+        return f"pipenv sync --categories '{' '.join(categories)}'" + format_options("--extras", [",".join(extras)] if extras else [])
 
 
 class PipenvPipfile(Pipenv):
