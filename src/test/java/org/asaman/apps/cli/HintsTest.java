@@ -28,7 +28,7 @@ class HintsTest {
           "'(?:\\\\.|[^'\\\\])'|//.*|\"\"\"(?s:.*?)\"\"\"|\"((?:\\\\.|[^\"\\\\\\n])*+)\"");
   private static final Pattern COMMAND_OR_OPTION_TOKEN =
       Pattern.compile(
-          "\\basaman[ -]([a-z]+)|(?<![\\w-])(--[a-z][a-z-]*)|\\b(git|pip|pipenv|Consider|install(?= --)|uv|container|cython|uwsgi|zstd) |pip-compile|[;,]");
+          "\\basaman[ -]([a-z]+)|(?<![\\w-])(--[a-z][a-z-]*)|\\b(git|pdm|pip|pipenv|Consider|install(?= --)|uv|container|cython|uwsgi|zstd) |pip-compile|[;,]");
   private static final Pattern SUGGESTED_COMMAND =
       Pattern.compile("(?:\\b(?:run|see|use|with) |`)asaman (?!(?:as|from|in|on|with)\\b)([a-z]+)");
   private static final Pattern JAVA_TOKEN =
