@@ -1,6 +1,10 @@
 """Tests how `asaman sync` handles uv's settings, and that `--locked` detects outdated lock files."""
 
+import io
 import re
+import tarfile
+import tomllib
+import urllib.request
 
 import pytest
 from harness import CHECKOUT
@@ -15,10 +19,10 @@ from sync.sample_projects import (
 
 # asaman's docs need not mention these uv settings, because they do not affect what `uv sync` installs, where, or for which Python.
 IRRELEVANT_UV_SETTINGS = """
-add-bounds allow-insecure-host build-backend cache-dir check-url color concurrent-builds concurrent-downloads concurrent-installs
+add-bounds allow-insecure-host attestations build-backend cache-dir check-url color concurrent-builds concurrent-downloads concurrent-installs
 graalpy-install-mirror help http-proxy https-proxy insecure-host keyring-provider link-mode native-tls no-cache no-progress no-proxy
 no-python-downloads no-require-build-hashes offline output-format pip publish-url pyodide-install-mirror pypy-install-mirror python-downloads
-python-downloads-json-url python-install-mirror quiet refresh refresh-package system-certs torch-backend trusted-publishing verbose
+python-downloads-json-url python-install-mirror quiet refresh refresh-package system-certs tls-ca-store torch-backend trusted-publishing verbose
 """
 
 
@@ -32,12 +36,20 @@ def normalize_setting_name(name):
     return name.removeprefix("--").removeprefix("UV_").lower().replace("_", "-")
 
 
+def list_uv_setting_keys(project):
+    """Returns the keys of `[tool.uv]`. uv cannot print them, so they come from the source in its sdist."""
+    project.run(f"uv pip compile --no-deps '{CHECKOUT}/tools/pins/uv.in' -o pylock.toml")
+    (package,) = tomllib.loads(project.read("pylock.toml"))["packages"]
+    with urllib.request.urlopen(package["sdist"]["url"]) as response, tarfile.open(fileobj=io.BytesIO(response.read())) as sdist:
+        source = sdist.extractfile(f"uv-{package['version']}/crates/uv-settings/src/settings.rs").read().decode()
+    return re.findall(r"(?m)^    (?:r#)?(\w+):", source.partition("struct OptionsWire {")[2].partition("\n}")[0])
+
+
 def test_asaman_docs_cover_every_relevant_setting_of_uv_sync(project):
     help_text = project.run("uv help sync")
-    error_output = project.write({"pyproject.toml": "[tool.uv]\nunknown = 1\n"}).run("uv cache dir", "expected one of")
     options, variables = re.findall(r"(?m)^ {2,6}(?:-\w, )?(--[\w-]+)", help_text), re.findall(r"UV_\w+", help_text)
-    keys = re.findall(r"`([\w-]+)`", error_output.partition("expected one of")[2])
-    assert "--no-dev" in options and "UV_PYTHON" in variables and "default-groups" in keys
+    keys = list_uv_setting_keys(project)
+    assert "--no-dev" in options and "UV_PYTHON" in variables and "default_groups" in keys
 
     section = (CHECKOUT / "docs/concepts/sync.md").read_text().partition("## Settings of your installer")[2].partition("\n## ")[0]
     documented_settings = {
