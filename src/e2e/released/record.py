@@ -179,7 +179,7 @@ def list_command_line_options(project):
     options_by_command = {}
     for command in [*re.findall(r"(?m)^  ([a-z]+)  +[A-Z]", project.run("asaman --help")), "generate"]:
         help_text = project.run("asaman-generate --help-all" if command == "generate" else f"asaman {command} --help-all")
-        options = re.findall(r"(?m)^ {2,6}(?:(-\w), )?(--[a-z-]+)(\[?[= ]\[?[A-Z<](?![a-z]+ ))?", help_text)
+        options = re.findall(r"(?m)^ {2,6}(?:(-\w), )?(--[a-z-]+)(?:, --[a-z-]+)?(\[?[= ]\[?[A-Z<](?![a-z]+ ))?", help_text)
         if options := [option for option in options if option[1] not in ("--help", "--help-all", "--version")]:
             options_by_command[command] = " ".join(name + "=" * bool(value) for *names, value in options for name in names if name)
     return options_by_command

@@ -3,6 +3,8 @@
 The package `fast` has a C extension, `plain` is in the group `dev`, and `web` has a patch and the build tool `maker`.
 """
 
+import zlib
+
 import pytest
 from harness.packages import file_hashes, read_archive
 from released.releases import ASSERT_CLEAN_TREE, commit_including_ignored_files, serve_index_for_guarded_project
@@ -32,8 +34,12 @@ def test_lock_with_build_rules_5_reproduces_wheels_and_generated_files(project, 
 
 def test_environment_with_guard_of_earlier_asaman_version_is_up_to_date_and_stays_guarded(project, asaman, stored_project_dir):
     project.run(f"uv venv --python 3.15; tar --no-same-owner -xf '{stored_project_dir}/venv.tar.gz' -C .venv")
+    # The guard knows the lock by its checksum, and the lock now has the port of this test's index.
+    state = project.find_one(".venv/lib/*/site-packages/_asaman_guard/state.txt")
+    old, new = (zlib.crc32((folder / "uv.lock").read_bytes()) for folder in (stored_project_dir / "project", project))
+    state.write_text(state.read_text().replace(f"checksum\t{old}", f"checksum\t{new}"))
     asaman("status")
-    asaman("verify .venv")
+    asaman("verify .venv --wheels wheels")
     assert "updated .venv" not in asaman("sync --locked", ": 3 kept")
     project.run(".venv/bin/python -c 'import fast, plain, web; assert web.safe'")
     project.run(["uv", "pip", "install", "--no-config", "--python", ".venv", "--reinstall", stored_project_dir / "index/web-1.0-py3-none-any.whl"])

@@ -38,4 +38,6 @@ def test_command_accepts_options_of_latest_release(project, command):
     for pattern in (r"(?<!\S)(-\w)(=?)", r"(--[a-z-]+)(=?)"):
         options = sorted(set(re.findall(pattern, RELEASED_OPTIONS[command])))
         arguments = " ".join(f"{name}={values.get(name, 1)}" if takes_value else name for name, takes_value in options)
-        project.run(f"{program} {POSITIONAL_ARGUMENTS.get(command, '')} {arguments} --the-last", "unknown option '--the-last'", code=2)
+        # The options of `asaman run` come before the command that it runs.
+        arguments += " --the-last" + " a" * (command == "run")
+        project.run(f"{program} {POSITIONAL_ARGUMENTS.get(command, '')} {arguments}", "unknown option '--the-last'", code=2)
