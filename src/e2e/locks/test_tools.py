@@ -93,7 +93,9 @@ def list_differences(folder, manager, app, generator, selection, expected):
         copied.write(manager.files(edited))
         is_current = copied.run(manager.check_command, code=(0, 1, 2)).code == 0 or (type(manager), edit) in EXCEPTIONS
         output = plan_sync(copied, manager)
-        if not (output.code == 0 if is_current else re.search("the lock file is out of date|missing from the lock file", output)):
+        agrees = output.code == 0 if is_current else re.search("the lock file is out of date|missing from the lock file", output)
+        # With some markers, PDM calls even the lock that it has just written outdated. Its verdict then says nothing about the edit.
+        if not agrees and folder.run(manager.check_command, code=(0, 1, 2)).code == 0:
             yield f"after {edit.__name__}, the lock is {'current' if is_current else 'outdated'}, but asaman says:\n{output[-600:]}"
 
 
