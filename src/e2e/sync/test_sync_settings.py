@@ -3,10 +3,10 @@
 import io
 import re
 import tarfile
-import tomllib
 import urllib.request
 
 import pytest
+import tomllib
 from harness import CHECKOUT
 from sync.sample_projects import (
     LOCK_FILES,
