@@ -95,7 +95,7 @@ def test_sync_distinguishes_versions_that_differ_only_in_local_suffix(cpu_gpu_pr
     cpu_gpu_project.run("asaman-generate --extra gpu -w wheels -o ../part.txt", "wheel of tensor==2 was not found", code=1)
     cpu_gpu_project.run("sed -i 's/index = \"cpu\"/index = \"gpu\"/' pyproject.toml; asaman sync --locked --no-install", "changed sources", code=1)
     cpu_gpu_project.run("sed -i 's/extra = \"cpu\" }, { extra/group = \"dev\" }, { extra/' pyproject.toml")
-    asaman("sync --locked --no-install", "changed conflicts", code=1)
+    asaman("sync --locked --no-install", "changed sources, conflicts", code=1)
 
 
 @pytest.mark.parametrize("tensor_version_by_extra", [{"cpu": "2+same", "gpu": "2+same"}], indirect=True)
