@@ -81,7 +81,8 @@ record UvLock(
     if (revision > LATEST_REVISION) {
       KNOWN_KEYS.requireIn(root, "uv.lock revision " + revision);
     }
-    List<String> previewFeatures = root.parseEach("requires-preview-features", name -> name);
+    List<String> previewFeatures = new ArrayList<>(root.strings("requires-preview-features"));
+    previewFeatures.remove("lock-without-metadata");
     if (!previewFeatures.isEmpty()) {
       throw root.error(
           "requires-preview-features",
