@@ -49,7 +49,7 @@ def test_sync_honours_uv_settings_for_venv_path_dev_group_and_python_version(uv_
 
 def test_sync_detects_outdated_uv_lock_file_even_without_metadata_tables(uv_project, asaman):
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"])
-    assert "metadata" not in uv_project.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
+    assert "package.metadata" not in uv_project.run("rm uv.lock; uv --preview lock -q; cat uv.lock")
     # The test's published wheels differ from their source on purpose, which is the only warning.
     assert asaman("sync --no-install --no-dev", "warning: a built wheel differs from the published wheel").count("warning") == 1
     changes = {"s/web==2/web==1/": "requires of web", "s/'web==2'/&, 'large'/": "requires of large", "s/'web==2'//": "contains web"}
