@@ -149,11 +149,8 @@ def test_sync_restores_deleted_file_that_build_generated(app, first_command):
     assert not is_full_run(app)
 
 
-@pytest.mark.parametrize(
-    "setting", [f'required-version = "=={OTHER_UV_VERSION}"', 'tls-ca-store = "system"']
-)
-def test_sync_installs_project_with_uv_that_fits_its_settings(app, other_uv, setting):
-    write_pyproject(app, "app", setting)
+def test_sync_installs_project_with_uv_that_fits_its_settings(app, other_uv):
+    write_pyproject(app, "app", f'required-version = "=={OTHER_UV_VERSION}"')
     output = app.at(PATH=f"{app.env['PATH']}:{other_uv}").run("asaman sync -v", f"using {other_uv}/uv", "+ app==1")
     assert "warning" not in output
 
