@@ -1,5 +1,6 @@
 package org.asaman.sync.install;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,16 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
     // Name a nonexistent venv backend, so that PDM cannot create an environment during this query.
     return runner
         .output(Map.of("PDM_VENV_BACKEND", "none"), "info", "--python")
-        .flatMap(PdmEnvironmentAdapter::environmentOf);
+        .flatMap(PdmEnvironmentAdapter::environmentOf)
+        .filter(folder -> Files.exists(folder.resolve("pyvenv.cfg")) || usesBasePython(runner));
+  }
+
+  /// Returns true if PDM is set up to work without a virtual environment. It also names its base
+  /// Python if it has only not created the environment yet.
+  private boolean usesBasePython(PackageManagerRunner runner) {
+    return alternativeLocation(runner.project()).filter(Files::exists).isPresent()
+        || Files.exists(runner.project().resolve("__pypackages__"))
+        || runner.config("python.use_venv").equalsIgnoreCase("false");
   }
 
   @Override
