@@ -84,17 +84,17 @@ def test_action_fails_on_unknown_mode_input_or_on_windows(github_action):
     github_action.run_installer("does not run on Windows", code=2)
 
 
-@pytest.mark.parametrize("command, code", [("python3 -m pip --python ../env wheel .", 1), ("uv build --wheel --no-cache --python ../env", 2)])
-def test_pip_and_uv_reject_build_dependency_with_wrong_hash_in_its_url(project, local_asaman_wheel, command, code):
+@pytest.mark.parametrize("command", ["python3 -m pip --python ../env wheel .", "uv build --wheel --no-cache --python ../env"])
+def test_pip_and_uv_reject_build_dependency_with_wrong_hash_in_its_url(project, local_asaman_wheel, command):
     """The build dependency is a stub that prints "stand-in" and aborts, so every build fails.
 
     If the output contains "stand-in", the installer accepted the hash and ran the stub.
     """
     pyproject_template = """[build-system]\nrequires = ["asaman @ {} ; sys_platform == 'linux'"]\nbuild-backend = "asaman"\n"""
     project.run("uv venv -q --python python3 ../env")
-    project.write({"pyproject.toml": pyproject_template.format(format_url_with_hash(local_asaman_wheel))}).run(command, "stand-in 1.0.0", code=code)
+    project.write({"pyproject.toml": pyproject_template.format(format_url_with_hash(local_asaman_wheel))}).run(command, "stand-in 1.0.0", code=1)
     project.write({"pyproject.toml": pyproject_template.format(f"{local_asaman_wheel.as_uri()}#sha256={WRONG_HASH}")})
-    assert "stand-in" not in project.run(command, WRONG_HASH, code=code)
+    assert "stand-in" not in project.run(command, WRONG_HASH, code=1)
 
 
 @pytest.fixture
