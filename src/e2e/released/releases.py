@@ -93,6 +93,12 @@ def apply_only_these_updates(project, sample_dir, names):
     project.write({"requirements.txt": "".join(line if line.partition("==")[0] in names else old[number] for number, line in enumerate(new))})
 
 
+def restore_synced_project(project, stored_dir, index):
+    """Copies a stored project with a uv.lock into `project`, points it at `index`, and commits it."""
+    project.run(f"cp -r '{stored_dir}'/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
+    commit_including_ignored_files(project)
+
+
 def commit_including_ignored_files(project):
     """Commits all files, including the git-ignored wheels/*.build.json, so that a later `git diff` detects a change to any file."""
     project.run("git init -qb main; git add --all --force")

@@ -7,7 +7,7 @@ import zlib
 
 import pytest
 from harness.packages import file_hashes, read_archive
-from released.releases import ASSERT_CLEAN_TREE, commit_including_ignored_files, serve_index_for_guarded_project
+from released.releases import ASSERT_CLEAN_TREE, restore_synced_project, serve_index_for_guarded_project
 from released.sample_groups import for_each_distinct_stored_project
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda, for_each_distinct_stored_project("guarded", "*")]
@@ -17,8 +17,7 @@ pytestmark = [pytest.mark.x86_64, pytest.mark.conda, for_each_distinct_stored_pr
 def stored_project_dir(project, request):
     """Sets up a project that an earlier asaman version synced, with a mock index. Yields the original directory in src/test/released."""
     with serve_index_for_guarded_project(request.param / "index") as index:
-        project.run(f"cp -r '{request.param}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
-        commit_including_ignored_files(project)
+        restore_synced_project(project, request.param / "project", index)
         yield request.param
 
 

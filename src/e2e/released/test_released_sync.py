@@ -5,7 +5,7 @@ import textwrap
 
 import pytest
 from harness.packages import file_hashes
-from released.releases import ASSERT_CLEAN_TREE, EARLIER_VERSIONS_DIR, commit_including_ignored_files, serve_index_for_synced_projects
+from released.releases import ASSERT_CLEAN_TREE, EARLIER_VERSIONS_DIR, restore_synced_project, serve_index_for_synced_projects
 from released.sample_groups import for_each_distinct_stored_project
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
@@ -19,8 +19,7 @@ for_each_stored_project = for_each_distinct_stored_project("synced", "*")
 def stored_project_dir(project, request):
     """Sets up a project that an earlier asaman version synced, with a mock index. Yields the original directory in src/test/released."""
     with serve_index_for_synced_projects() as index:
-        project.run(f"cp -r '{request.param}'/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
-        commit_including_ignored_files(project)
+        restore_synced_project(project, request.param, index)
         yield request.param
 
 

@@ -8,7 +8,7 @@ import json
 import re
 
 import pytest
-from released.releases import ASSERT_CLEAN_TREE, commit_including_ignored_files, read_sbom, serve_directory_as_index
+from released.releases import ASSERT_CLEAN_TREE, read_sbom, restore_synced_project, serve_directory_as_index
 from released.sample_groups import for_each_distinct_stored_project
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
@@ -20,8 +20,7 @@ ALL_WHEELS_MATCH = "3 of 3 wheels match"
 def stored_project_dir(project, request):
     """Sets up a project that an earlier asaman version synced, with a mock index. Yields the original directory in src/test/released."""
     with serve_directory_as_index(request.param / "index") as index:
-        project.run(f"cp -r '{request.param}'/project/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
-        commit_including_ignored_files(project)
+        restore_synced_project(project, request.param / "project", index)
         yield request.param
 
 

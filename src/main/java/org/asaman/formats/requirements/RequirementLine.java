@@ -173,8 +173,8 @@ public record RequirementLine(
     return Optional.empty();
   }
 
-  /// Returns a copy that applies everywhere. Only a release of an index keeps its target, and any
-  /// other requirement becomes an error.
+  /// Returns a copy without the marker, for a line that uv installs and pip skips. That works only
+  /// for a package from an index, so a line with a path or a URL becomes an error.
   public RequirementLine withoutMarker() {
     RequirementTarget newTarget =
         target instanceof RequirementTarget.Named(Requirement requirement)
