@@ -5,9 +5,10 @@
 The first set-up runs `asaman sync` in a new project for each release. It then installs the wheel with the published wheels of its
 dependencies, and imports each of its top-level packages without a network. An import may fail only as it does with the published wheel.
 
-The second set-up runs `asaman stress` on a copy of that project, as another user, in another directory, with another sandbox and on
-one processor. The script hands that user the same cache, so no file is downloaded twice. The rebuilds do not reuse the cached build.
-Builds of under five seconds of processor time get two fake clocks. Those slow down longer ones, which get one rebuild with the real clock.
+The second set-up rebuilds a copy of the project as another user, in another directory, with another sandbox and on one processor.
+The script hands that user the same cache, so no file is downloaded twice. The rebuilds do not reuse the cached build.
+Builds of under five seconds of processor time share one project, which `asaman stress` rebuilds with two fake clocks.
+Those clocks slow down longer builds, so `asaman verify wheels` rebuilds each of them once, with the real clock.
 
 Every user must be able to read FOLDER and asaman's checkout. The script saves each result in FOLDER, and resumes where it stopped.
 It prints the tables for docs/reference/popular-packages.md, and the lines for `build-times.txt`.
@@ -30,6 +31,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any
 
 import tomllib
 from packaging.specifiers import SpecifierSet
@@ -64,7 +66,6 @@ class Result:
     minutes: float = 0  # The time limit of the first build.
     seconds: float = 0  # The processor time of the sync's child processes.
     settings: list[str] = field(default_factory=list)  # The settings that the sync added by itself.
-    sha256: str = ""
     loads: bool = False
     is_same: bool | None = None
 
@@ -140,33 +141,52 @@ def check_that_wheel_loads(wheel: Path, result: Result, project: Path) -> bool:
     return errors is not None and (not errors or errors == list_import_errors(f"{result.name}=={result.version}", modules, project))
 
 
-def build(result: Result, options: argparse.Namespace) -> None:
-    project = options.folder / "first" / result.name
+def sync_new_project(project: Path, results: list[Result], options: argparse.Namespace) -> tuple[int | None, float]:
     shutil.rmtree(project, ignore_errors=True)
     project.mkdir()
-    (project / "requirements.txt").write_text(f"{result.name}=={result.version} {' '.join(f'--hash=sha256:{each}' for each in result.hashes)}\n")
-    command = [options.asaman, "sync", "--no-install", "--python", PYTHON, "--cache-dir", options.folder / "first/.cache"]
-    exit_code, result.seconds = run_logged(command, project, options.minutes)
+    pins = [" ".join([f"{result.name}=={result.version}", *(f"--hash=sha256:{each}" for each in result.hashes)]) for result in results]
+    (project / "requirements.txt").write_text("\n".join([*pins, ""]))
+    command = [options.asaman, "sync", "--no-install", "--python", PYTHON, "--cache-dir", project.parent / ".cache"]
+    return run_logged(command, project, options.minutes)
+
+
+def build(result: Result, options: argparse.Namespace) -> None:
+    project = options.folder / "first" / result.name
+    exit_code, result.seconds = sync_new_project(project, [result], options)
     result.outcome, result.minutes = "too long" if exit_code is None else "failed" if exit_code else "built", options.minutes
     if exit_code == 0:
         (wheel,) = project.glob("wheels/*.whl")
         result.settings = [key for table in tomllib.loads((project / "asaman.toml").read_text()).get("packages", {}).values() for key in table]
-        result.sha256, result.loads = hashlib.sha256(wheel.read_bytes()).hexdigest(), check_that_wheel_loads(wheel, result, project)
+        result.loads = check_that_wheel_loads(wheel, result, project)
 
 
-def rebuild(result: Result, processor: int, options: argparse.Namespace) -> None:
+def run_in_second_setup(arguments: list[str], original: Path, processor: int, options: argparse.Namespace) -> list[dict[str, Any]]:
+    """Runs asaman on a copy of a project, and returns the entry of each wheel in its JSON report."""
     home = options.folder / "second"
-    project = home / f"copy of {result.name}"
+    project = home / f"copy of {original.name}"
     shutil.rmtree(project, ignore_errors=True)
-    shutil.copytree(options.folder / "first" / result.name, project, ignore=shutil.ignore_patterns("log", "wheels"))
+    shutil.copytree(original, project, ignore=shutil.ignore_patterns("log"))
     change_owner(project, SECOND_USER)
     as_second_user = ["setpriv", f"--reuid={SECOND_USER}", f"--regid={SECOND_USER}", "--clear-groups", "env", f"HOME={home}", "PATH=/usr/bin:/bin"]
-    variation = "clock" if result.seconds < MAX_SECONDS_FOR_FAKE_CLOCKS else "nothing"
-    command = ["taskset", "--cpu-list", str(processor), *as_second_user, options.asaman, "stress", "requirements.txt", "--locked"]
-    run_logged([*command, "--vary", variation, "--sandbox", "unshare", "--json", "stress.json", "--cache-dir", home / ".cache"], project, 600)
-    report = project / "stress.json"
-    wheels = json.loads(report.read_text())["wheels"] if report.exists() else []
-    result.is_same = {each.get("sha256") for wheel in wheels for each in wheel.get("rebuilds", [])} == {result.sha256}
+    command = ["taskset", "--cpu-list", str(processor), *as_second_user, options.asaman, *arguments]
+    run_logged([*command, "--sandbox", "unshare", "--json", "report.json", "--cache-dir", home / ".cache"], project, 600)
+    report = project / "report.json"
+    return json.loads(report.read_text())["wheels"] if report.exists() else []
+
+
+def rebuild_once(result: Result, processor: int, options: argparse.Namespace) -> None:
+    wheels = run_in_second_setup(["verify", "wheels"], options.folder / "first" / result.name, processor, options)
+    result.is_same = [wheel["result"] for wheel in wheels] == ["match"]
+
+
+def rebuild_with_fake_clocks(results: list[Result], project: Path, options: argparse.Namespace) -> None:
+    arguments = ["stress", "requirements.txt", "--locked", "--vary", "clock"]
+    wheels = run_in_second_setup(arguments, project, min(os.sched_getaffinity(0)), options)
+    rebuilt = {wheel["name"]: {each.get("sha256") for each in wheel.get("rebuilds", [])} for wheel in wheels}
+    original = {str(parse_wheel_filename(file.name)[0]): hashlib.sha256(file.read_bytes()).hexdigest() for file in project.glob("wheels/*.whl")}
+    for result in results:
+        result.is_same = result.name in original and rebuilt.get(result.name) == {original[result.name]}
+        result.save(options.folder)
 
 
 def change_owner(path: Path, user: int) -> None:
@@ -231,12 +251,17 @@ def main(options: argparse.Namespace) -> None:
         results = list(pool.map(load_or_find, re.findall(r"(?m)^[\w.-]+", options.list.read_text())))
     selected = [result for result in results if result.name not in options.skip]
     unbuilt = [each for each in selected if not each.outcome or (each.outcome == "too long" and each.minutes < options.minutes)]
-    if unbuilt:
-        hand_over_cache(second, first, os.getuid())
-        run_on_each_processor(unbuilt, lambda result, _: build(result, options), options)
-    hand_over_cache(first, second, SECOND_USER)
+    hand_over_cache(second, first, os.getuid())
+    run_on_each_processor(unbuilt, lambda result, _: build(result, options), options)
     untested = sorted((each for each in selected if each.outcome == "built" and each.is_same is None), key=lambda each: -each.seconds)
-    run_on_each_processor(untested, lambda result, processor: rebuild(result, processor, options), options)
+    quick, shared_project = [each for each in untested if each.seconds < MAX_SECONDS_FOR_FAKE_CLOCKS], first / "quick builds"
+    if quick:
+        sync_new_project(shared_project, quick, options)
+    hand_over_cache(first, second, SECOND_USER)
+    slow = [each for each in untested if each not in quick]
+    run_on_each_processor(slow, lambda result, processor: rebuild_once(result, processor, options), options)
+    if quick:
+        rebuild_with_fake_clocks(quick, shared_project, options)
     print_tables(results)
 
 
