@@ -33,6 +33,15 @@ final class MarkerComparer {
           system("freebsd", "FreeBSD", "posix"),
           system("ios", "iOS", "posix"));
 
+  /// The variables that can hold any text.
+  private static final Set<String> OPEN_VARIABLES =
+      Set.of(
+          "implementation_name",
+          "platform_machine",
+          "platform_python_implementation",
+          "platform_release",
+          "platform_version");
+
   private final VersionSpecifierSet requiresPython;
   private long stepCount;
 
@@ -57,16 +66,36 @@ final class MarkerComparer {
   /// Returns true if both markers hold in the same environments.
   boolean areEquivalent(Marker first, Marker second) {
     return listEnvironments(Stream.of(first, second)).stream()
-        .allMatch(environment ->
-            MarkerDialect.TEXT.holds(first, environment)
-                == MarkerDialect.TEXT.holds(second, environment));
+        .allMatch(environment -> holds(first, environment) == holds(second, environment));
+  }
+
+  /// Evaluates a marker in one of the environments that [#listEnvironments] has returned for it.
+  static boolean holds(Marker marker, Map<String, String> environment) {
+    return MarkerDialect.TEXT.holds(separateSubstringTests(marker), environment);
+  }
+
+  /// Turns each test such as `'x86' in platform_machine` into a variable of its own, as uv does. No
+  /// list of values would cover all combinations of these tests.
+  private static Marker separateSubstringTests(Marker marker) {
+    return UvMarkerNormalizer.normalize(marker)
+        .flatMap(valid ->
+            valid.replace(test ->
+                Optional.of(
+                    test.operator().endsWith("in") && OPEN_VARIABLES.contains(test.variable())
+                        ? Marker.Comparison.of(
+                            test.left() + " in " + test.right(),
+                            test.operator().equals("in") ? "==" : "!=",
+                            "true")
+                        : test)))
+        .orElse(Marker.of(true));
   }
 
   /// Returns environments that cover each combination of the markers' results. A result can change
   /// only at a value that a marker names, so these values and their neighbours are enough.
   List<Map<String, String>> listEnvironments(Stream<Marker> markers) {
     Map<String, Set<String>> literalsByVariable = new TreeMap<>();
-    List<Marker.Comparison> comparisons = markers.flatMap(Marker::comparisons).toList();
+    List<Marker.Comparison> comparisons =
+        markers.map(MarkerComparer::separateSubstringTests).flatMap(Marker::comparisons).toList();
     comparisons.forEach(comparison ->
         literalsByVariable
             .computeIfAbsent(groupOf(comparison.variable()), _ -> new TreeSet<>())
@@ -107,9 +136,16 @@ final class MarkerComparer {
               .map(version ->
                   Map.of(variable, version, "python_version", version.replaceFirst("\\.\\d+$", "")))
               .toList();
-      case "implementation_version", "platform_release" ->
+      case "implementation_version" ->
           BoundaryVersions.ofPython(literals.toString())
               .map(version -> Map.of(variable, version))
+              .toList();
+      // uv orders these as versions on macOS, and otherwise as text.
+      case "platform_release", "platform_version" ->
+          Stream.concat(
+                  BoundaryVersions.ofPython(literals.toString()),
+                  literals.stream().flatMap(literal -> Stream.of(literal, literal + " ")))
+              .map(value -> Map.of(variable, value))
               .toList();
       default ->
           Stream.concat(literals.stream(), Stream.of(""))

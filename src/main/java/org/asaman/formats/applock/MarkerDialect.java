@@ -17,7 +17,7 @@ enum MarkerDialect {
   /// The dialect of pip and of [Marker]. A comparison with an invalid version is false.
   STANDARD,
   /// The dialect of uv. It compares the release as text, unless the system is macOS, and [ignores
-  /// invalid comparisons][#dropInvalid].
+  /// invalid comparisons][UvMarkerNormalizer].
   TEXT,
   /// The dialect of PDM. It compares as text, unless both values are versions.
   TEXT_UNLESS_VERSION,
@@ -26,7 +26,7 @@ enum MarkerDialect {
   LEADING_NUMBERS;
 
   private static final String RELEASE = "platform_release";
-  private static final Set<String> VERSION_VARIABLES =
+  static final Set<String> VERSION_VARIABLES =
       Set.of("implementation_version", "python_full_version", "python_version");
   private static final Set<String> ORDERINGS = Set.of("<", "<=", ">", ">=");
   private static final Pattern LIST_SEPARATOR = Pattern.compile("[\\s,|]+");
@@ -35,7 +35,7 @@ enum MarkerDialect {
   /// Returns a marker for which [Marker#evaluate] gives this dialect's result in this environment.
   /// Most markers stay as they are.
   Marker interpret(Marker marker, Map<String, String> environment) {
-    return (this == TEXT ? dropInvalid(marker) : Optional.of(marker))
+    return (this == TEXT ? UvMarkerNormalizer.normalize(marker) : Optional.of(marker))
         .flatMap(valid ->
             valid.replace(comparison ->
                 Optional.of(evaluate(comparison, environment).map(Marker::of).orElse(comparison))))
@@ -65,26 +65,6 @@ enum MarkerDialect {
         .orElse(true);
   }
 
-  /// Returns what uv keeps of a marker. It drops an invalid comparison, such as `python_version <
-  /// "<3.10"`, and the pre-release part of a Python version.
-  static Optional<Marker> dropInvalid(Marker marker) {
-    return marker.replace(comparison -> {
-      String literal = comparison.literal();
-      if (!VERSION_VARIABLES.contains(comparison.variable())) {
-        return Optional.<Marker>of(comparison).filter(_ -> !comparison.operator().equals("~="));
-      }
-      if (comparison.operator().endsWith("in")) {
-        return Optional.<Marker>of(comparison)
-            .filter(_ ->
-                comparison.left().isVariable()
-                    && Stream.of(literal.strip().split("\\s+"))
-                        .allMatch(word -> Version.tryParse(word).isPresent()));
-      }
-      return Optional.<Marker>of(comparison.withLiteral(keepNumbers(literal)))
-          .filter(_ -> isVersion(literal));
-    });
-  }
-
   /// Returns empty if this dialect agrees with the standard one.
   private Optional<Boolean> evaluate(
       Marker.Comparison comparison, Map<String, String> environment) {
@@ -102,6 +82,7 @@ enum MarkerDialect {
           .map(_ ->
               LIST_SEPARATOR
                   .splitAsStream(comparison.literal())
+                  .filter(word -> !word.isEmpty())
                   .anyMatch(word -> isListed(value, word)))
           .map(isListed -> isListed == operator.equals("in"));
     }
@@ -126,10 +107,12 @@ enum MarkerDialect {
   /// 3.12.
   private boolean isListed(String value, String word) {
     return value.equals(word)
-        || (this == TEXT ? value.equals(word + ".0") : value.startsWith(word + "."));
+        || (this == TEXT
+            ? Version.tryParse(value).equals(Optional.of(Version.parse(word)))
+            : value.startsWith(word + "."));
   }
 
-  private static boolean isVersion(String pattern) {
+  static boolean isVersion(String pattern) {
     return Version.tryParse(pattern.replace(".*", "")).isPresent();
   }
 

@@ -72,14 +72,9 @@ record RecordedRequirement(Requirement requirement, boolean hasVersions) {
     if (Set.copyOf(copies).equals(Set.copyOf(declared))) {
       return true;
     }
-    List<Requirement> originals =
-        declared.stream()
-            .map(original ->
-                original.withMarker(original.marker().flatMap(MarkerDialect::dropInvalid)))
-            .toList();
     List<Map<String, String>> environments =
         comparer.listEnvironments(
-            Stream.concat(copies.stream(), originals.stream())
+            Stream.concat(copies.stream(), declared.stream())
                 .flatMap(requirement -> requirement.marker().stream()));
     // uv also records a requirement that applies nowhere, such as one for an excluded Python.
     Predicate<Requirement> appliesNowhere =
@@ -87,23 +82,21 @@ record RecordedRequirement(Requirement requirement, boolean hasVersions) {
             environments.stream().noneMatch(environment -> applies(requirement, environment));
     Stream<Predicate<Requirement>> selections =
         Stream.concat(
-            Stream.of(appliesNowhere).filter(_ -> originals.stream().anyMatch(appliesNowhere)),
+            Stream.of(appliesNowhere).filter(_ -> declared.stream().anyMatch(appliesNowhere)),
             environments.stream()
                 .map(environment -> requirement -> applies(requirement, environment)));
     return selections
         .map(isSelected ->
             Map.entry(
                 recorded.stream().filter(copy -> isSelected.test(copy.requirement)).toList(),
-                originals.stream().filter(isSelected).toList()))
+                declared.stream().filter(isSelected).toList()))
         .distinct()
         .allMatch(selected -> requireTheSame(selected.getKey(), selected.getValue(), comparer));
   }
 
   private static boolean applies(Requirement requirement, Map<String, String> environment) {
-    return requirement
-        .marker()
-        .map(marker -> MarkerDialect.TEXT.holds(marker, environment))
-        .orElse(true);
+    return requirement.marker().stream()
+        .allMatch(marker -> MarkerComparer.holds(marker, environment));
   }
 
   private static boolean requireTheSame(

@@ -158,7 +158,7 @@ record UvSettingsChangeDetector(UvLock lock, OutdatedLockCheck lockCheck, UvProj
     List<Marker> declared =
         uvSettings.stringOrStrings(setting).stream()
             .flatMap(text ->
-                MarkerDialect.dropInvalid(uvSettings.parseValue(setting, text, Marker::parse))
+                UvMarkerNormalizer.normalize(uvSettings.parseValue(setting, text, Marker::parse))
                     .stream())
             .filter(marker -> !comparer.areEquivalent(marker, Marker.of(true)))
             .toList();

@@ -49,13 +49,15 @@ public sealed interface Marker {
 
   /// One side of a comparison: a variable such as `os_name`, or a string literal without its
   /// quotes.
-  record Operand(boolean isVariable, String text) {
+  ///
+  /// @param rawText the text with its escape sequences, which pip decodes and uv does not
+  record Operand(boolean isVariable, String text, String rawText) {
     public static Operand variable(String name) {
-      return new Operand(/* isVariable= */ true, name);
+      return new Operand(/* isVariable= */ true, name, name);
     }
 
     public static Operand literal(String text) {
-      return new Operand(/* isVariable= */ false, text);
+      return new Operand(/* isVariable= */ false, text, text);
     }
 
     private boolean isExtraOrGroupVariable() {
@@ -123,6 +125,10 @@ public sealed interface Marker {
 
     public String literal() {
       return (left.isVariable() ? right : left).text();
+    }
+
+    public String rawLiteral() {
+      return (left.isVariable() ? right : left).rawText();
     }
 
     public Comparison withLiteral(String text) {

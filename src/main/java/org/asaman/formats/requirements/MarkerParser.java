@@ -90,8 +90,8 @@ record MarkerParser(Pep508Scanner scanner) {
         scanner
             .consume(QUOTED_STRING)
             .orElseThrow(() -> scanner.expected("a variable or a quoted string"));
-    return Operand.literal(
-        PythonStringLiteral.unescape(literal.substring(1, literal.length() - 1)));
+    String rawText = literal.substring(1, literal.length() - 1);
+    return new Operand(/* isVariable= */ false, PythonStringLiteral.unescape(rawText), rawText);
   }
 
   private String parseOperator() {
