@@ -1,5 +1,10 @@
 """Tests locks that the random projects of test_tools.py do not have, and what each command says about them."""
 
+import itertools
+import json
+import platform
+import re
+
 import pytest
 from harness import locktools
 from harness.packages import IN_TREE_BACKEND, format_metadata, make_sdist, make_wheel
@@ -107,6 +112,77 @@ def test_verification_covers_what_only_uv_installs(app, pins, marker):
     files["requirements.txt"] = pins["core-2"].replace(" --hash", f"; {marker} --hash", 1)
     for name in app.write(files).path.glob("*.*"):
         app.run(f"asaman verify --quick {name}", "traced  core 2")
+
+
+def format_uv_lock(edges):
+    """Returns a uv.lock whose project has these dependencies. Each is a package without dependencies, whose name is the key."""
+    text = 'version = 1\nrevision = 5\nrequires-python = ">=3.12"\n[[package]]\nname = "app"\nversion = "1"\nsource = { virtual = "." }\n'
+    text += "dependencies = [" + "".join(f'{{ name = "{name}", marker = {json.dumps(marker)} }},\n' for name, marker in edges.items()) + "]\n"
+    for name in edges:
+        text += f'[[package]]\nname = "{name}"\nversion = "1"\nsource.registry = "http://127.0.0.1:9"\n'
+        text += f'wheels = [{{ url = "http://127.0.0.1:9/{name}-1-py3-none-any.whl", hash = "sha256:{"0" * 64}" }}]\n'
+    return text
+
+
+def test_no_odd_marker_hides_a_package_that_uv_installs(shared, app):
+    variables = "python_version python_full_version implementation_version extra os_name platform_release platform_version".split()
+    literals = [*"3 3.15 3.15.0 3.015 3.* 3.15.1.* 9.*.1 9+local 1!3.15 3.15rc1 =3.9 3.14,3.15 posix posi\\x78".split(), "", "3.14 3.15"]
+    markers = ["os_name == sys_platform", "'a' == 'b'"]
+    for variable, operator, literal in itertools.product(variables, ["==", "!=", "<", "<=", ">", ">=", "~=", "in", "not in"], literals):
+        markers += [f"{variable} {operator} '{literal}'", f"'{literal}' {operator} {variable}"]
+    # uv drops an invalid comparison. That makes it true if it stands alone, and false after `or`.
+    markers += [f"os_name == 'nt' or {marker}" for marker in markers]
+    edges = {f"p{number}": marker for number, marker in enumerate(markers)}
+    output = app.write({"pyproject.toml": PROJECT, "uv.lock": format_uv_lock(edges)}).run("uv sync --frozen --dry-run")
+    installed = set(re.findall(r"\+ (p\d+)==1", output))
+    (answer,) = locktools.select_from_locks(shared, app, [(app / "uv.lock", "")])
+    selected = {pin.removesuffix("==1") for pin in answer["packages"]}
+    assert sorted(edges[name] for name in installed - selected) == []
+    # asaman also takes a package that uv skips, for a few markers such as `extra != '3.*'`.
+    assert len(selected - installed) < len(installed) / 20
+
+
+def test_verification_covers_an_extra_that_the_lock_spells_differently(app, index):
+    metadata = "Provides-Extra: db\nRequires-Dist: core; extra == 'db'\n"
+    index.publish(make_wheel("orm", "1", {}, metadata))
+    app.write({"pyproject.toml": PROJECT.replace('"web"', '"orm[db]"')}).run("uv lock")
+    app.write({"uv.lock": app.read("uv.lock").replace('extra = ["db"]', 'extra = ["DB"]')})
+    app.run("uv sync --locked --dry-run", "+ core==2")
+    app.run("asaman verify --quick", "core 2", code=(0, 1))
+
+
+@pytest.mark.parametrize("marker", ["", "os_name == 'posix'"])
+def test_lock_that_records_a_requirement_without_locking_it_is_outdated(app, marker):
+    text = PROJECT.replace('"web"', '"core"')
+    app.write({"pyproject.toml": text}).run("uv lock")
+    requirement, record = (f"web; {marker}", f'{{ name = "web", marker = "{marker}" }}') if marker else ("web", '{ name = "web" }')
+    lock = app.read("uv.lock").replace("requires-dist = [", f"requires-dist = [{record}, ")
+    app.write({"pyproject.toml": text.replace('"core"', f'"core", "{requirement}"').replace('"1"', '"2"'), "uv.lock": lock})
+    app.run("uv sync --dry-run", "+ web==2")
+    app.run(SYNC, OUTDATED, "requires of web", code=1)
+
+
+@pytest.mark.parametrize(
+    "marker", ["'x86' in platform_machine and platform_machine != 'x86'", "platform_release > '6.8.0-' and platform_release < '6.8.0.'"]
+)
+def test_marker_that_holds_only_between_the_values_that_it_names_differs_from_a_false_one(app, marker):
+    text = PROJECT.replace('"web"', "\"core; python_version < '3'\"")
+    app.write({"pyproject.toml": text}).run(f"uv lock; {SYNC}")
+    app.write({"pyproject.toml": text.replace("python_version < '3'", marker)}).run(f"uv lock --check && exit 9; {SYNC}", OUTDATED, code=1)
+
+
+def test_review_cannot_tell_whether_a_lock_without_metadata_has_replaced_metadata(app):
+    text = PROJECT + "[tool.uv]\npreview-features = ['lock-without-metadata']\n"
+    app.write({"pyproject.toml": text}).run("uv lock")
+    app.commit()
+    app.write({"pyproject.toml": text + "dependency-metadata = [{ name = 'core', version = '2', requires-dist = ['other'] }]\n"})
+    app.run("asaman review --since HEAD --strict", "the declared dependencies changed", code=1)
+
+
+def test_sync_selects_what_uv_does_under_a_marker_on_the_version_of_the_kernel(app):
+    marker = f"'{platform.version()}' in platform_version"
+    app.write({"pyproject.toml": PROJECT.replace('"web"', f'"core; {marker}"')}).run("uv sync --dry-run", "+ core==2")
+    app.run(f"uv lock; {SYNC}", "+ core==2")
 
 
 def test_markers_that_are_too_complex_to_compare_are_an_error(app):

@@ -64,6 +64,7 @@ class SystemPathsTest {
               Map.entry("patch.PatchPaths", "what stands in patches for no file"),
               Map.entry("patch.PatchWriter", "what stands in patches for no file"),
               Map.entry("cache.PerRunTempDirectory", "tells machines apart that share a folder"),
+              Map.entry("file.LockedInterpreter", "a marker's value on Linux, if it is there"),
               Map.entry("files.FilePermissions", "tells on Linux who runs this, if it is there"),
               Map.entry(
                   "conda.CondaPrefixRelocator",

@@ -86,11 +86,18 @@ final class UvDependencyWalker {
                 follow(
                     visit.extra().isEmpty()
                         ? entry.tables("dependencies")
-                        : entry.tableOrEmpty("optional-dependencies").tables(visit.extra()),
+                        : listExtraDependencies(entry, visit.extra()),
                     reachable));
       }
     }
     return reachable;
+  }
+
+  private static List<TomlTableReader> listExtraDependencies(TomlTableReader entry, String extra) {
+    TomlTableReader extras = entry.tableOrEmpty("optional-dependencies");
+    return PyprojectDependencies.matchingKeys(extras, ProjectName.normalize(extra)).stream()
+        .flatMap(key -> extras.tables(key).stream())
+        .toList();
   }
 
   private void enqueueRoots(DependencyWalkResult reachable) {

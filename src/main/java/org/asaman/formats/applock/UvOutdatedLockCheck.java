@@ -36,6 +36,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     List<RecordedRequirement> recorded =
         RecordedRequirement.parseAll(lock.root().tableAt("manifest"), "requirements");
     compare(recorded, declared);
+    requireLocked(recorded, /* isRoot= */ true);
     compareSources(recorded, declared, uvSettings, uvSettings);
     new UvSettingsChangeDetector(lock, lockCheck).compareScript(script.metadata());
   }
@@ -87,6 +88,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
       } else {
         compare(recorded, declared.flatRequiresDist(name));
       }
+      requireLocked(recorded, lock.isMember(entry));
       if (lock.isMember(entry)) {
         compareSources(
             recorded, declared.requiresDist(), project.root().tableAt("tool.uv"), rootSettings);
@@ -121,6 +123,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
               .map(UvDeclaredRequirements.Group::requirements)
               .orElse(List.of());
       compare(recorded, declared);
+      requireLocked(recorded, /* isRoot= */ true);
       compareSources(recorded, declared, pyproject.tableAt("tool.uv"), rootSettings);
     }
   }
@@ -128,6 +131,31 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   private void compare(List<RecordedRequirement> recorded, List<Requirement> declared) {
     lockCheck.compare(recorded, declared);
     lock.checkLockedVersions(recorded, lockCheck);
+  }
+
+  /// Reports each requirement that the lock has copied without locking its package. uv overlooks
+  /// that until it resolves again, as for a new version of the project, and then installs a release
+  /// that nobody has reviewed.
+  ///
+  /// @param isRoot whether uv locks the requirements for all extras and environments, as it does
+  ///   for a member of the workspace
+  private void requireLocked(List<RecordedRequirement> recorded, boolean isRoot) {
+    Map<String, String> markers = lockCheck.markers();
+    String python = markers.getOrDefault("python_full_version", "");
+    boolean isLockedForTarget =
+        isRoot
+            && lock.supports(markers)
+            && lock.requiresPython().stream().allMatch(range -> range.contains(python));
+    Set<ProjectName> lockedNames = lock.packageNames();
+    recorded.stream()
+        .map(RecordedRequirement::requirement)
+        .filter(requirement ->
+            !lockedNames.contains(requirement.name())
+                && !lock.mayOverride(requirement.name())
+                && (requirement.marker().isEmpty()
+                    || (isLockedForTarget
+                        && MarkerDialect.TEXT.mayHold(requirement.marker(), markers))))
+        .forEach(requirement -> lockCheck.addUnmet(requirement.name().value()));
   }
 
   private void compareSources(

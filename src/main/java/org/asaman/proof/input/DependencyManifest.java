@@ -34,7 +34,7 @@ record DependencyManifest(Path file) {
       Pattern.compile(".*(\\w *[<>=~!]= *\\d|_require).*|[\"']?[A-Za-z][\\w.,\\[\\]-]*+[\"']?,?");
 
   private static final Pattern PYPROJECT_KEY_PATTERN =
-      Pattern.compile("(.*-)?dependencies|dependency-groups|sources");
+      Pattern.compile("(.*-)?dependencies|dependency-(groups|metadata)|sources");
 
   static Optional<DependencyManifest> of(Path file) {
     return Optional.of(new DependencyManifest(file))

@@ -1,5 +1,7 @@
 package org.asaman.engine.lock.file;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -8,6 +10,7 @@ import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
@@ -19,6 +22,11 @@ import org.asaman.formats.wheel.WheelTag;
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
 public record LockedInterpreter(
     String implementation, String version, String platform, boolean freeThreaded) {
+  /// What `uname -v` prints on this machine; empty unless it runs Linux.
+  private static final String KERNEL_VERSION =
+      ExceptionTranslator.tryRead(
+              () -> Files.readString(Path.of("/proc/sys/kernel/version")).strip())
+          .orElse("");
 
   public static LockedInterpreter of(PythonInterpreter interpreter) {
     return new LockedInterpreter(
@@ -78,7 +86,7 @@ public record LockedInterpreter(
             "platform_system",
             "Linux",
             "platform_version",
-            "",
+            KERNEL_VERSION,
             "sys_platform",
             "linux"));
   }
