@@ -11,6 +11,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -254,6 +256,20 @@ final class UpdatedFilesTest {
     assertStops(NONE, "docs/hook.txt");
     FakeIndex _ = project.commands.index.remove("demo");
     assertStops(NONE, "docs/hook.txt");
+  }
+
+  @Test
+  void comparesCallsOfNewPackageWithPublishedOldWheelInsteadOfBuildingIt() throws Exception {
+    committed.put("src/demo/probe.py", "import os\nos.system('true')\n");
+    // A build of the old release would lack the call, which would then count as new.
+    committed.put("build.py", "open('src/demo/probe.py', 'w').close()");
+    release(NONE);
+    project.publishWheel("1.0", Map.of("build.py", ""));
+    committed.put("build.py", "");
+    project.uploadTime = Instant.now().minus(Duration.ofDays(10));
+    release(NONE);
+
+    assertThat(project.syncAndCommit()).contains("1 update: 1 passed");
   }
 
   @Test

@@ -417,9 +417,14 @@ final class PreviousRelease {
 
   /// Returns the files that [Tripwire] compares the update with to find new behavior: those of this
   /// release's wheel, or else the packages in its sdist.
+  ///
+  /// For a package that is new to the project, the published wheel will do. The project never built
+  /// this release, and compiling it would take as long again as compiling the update.
   Optional<Tripwire.Baseline> toTripwireBaseline(FileTree newFiles) {
-    return installedFiles()
-        .map(FileTree.class::cast)
+    return (update.history().replaced().isEmpty()
+            ? filesWithoutBuild.get()
+            : Optional.<FileTree>empty())
+        .or(this::installedFiles)
         .or(() -> findPackagesInSdist(newFiles))
         .map(files -> new Tripwire.Baseline(version().orElseThrow(), files));
   }
