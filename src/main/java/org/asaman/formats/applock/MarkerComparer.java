@@ -33,7 +33,7 @@ final class MarkerComparer {
           system("freebsd", "FreeBSD", "posix"),
           system("ios", "iOS", "posix"));
 
-  /// The variables that can hold any text.
+  /// The variables whose possible values no list covers.
   private static final Set<String> OPEN_VARIABLES =
       Set.of(
           "implementation_name",
@@ -65,8 +65,12 @@ final class MarkerComparer {
 
   /// Returns true if both markers hold in the same environments.
   boolean areEquivalent(Marker first, Marker second) {
+    Marker one = separateSubstringTests(first);
+    Marker other = separateSubstringTests(second);
     return listEnvironments(Stream.of(first, second)).stream()
-        .allMatch(environment -> holds(first, environment) == holds(second, environment));
+        .allMatch(environment ->
+            MarkerDialect.TEXT.holds(one, environment)
+                == MarkerDialect.TEXT.holds(other, environment));
   }
 
   /// Evaluates a marker in one of the environments that [#listEnvironments] has returned for it.
@@ -140,7 +144,8 @@ final class MarkerComparer {
           BoundaryVersions.ofPython(literals.toString())
               .map(version -> Map.of(variable, version))
               .toList();
-      // uv orders these as versions on macOS, and otherwise as text.
+      // uv compares these as text, and the release on macOS as a version. With a space appended, a
+      // literal gives the next text in that order.
       case "platform_release", "platform_version" ->
           Stream.concat(
                   BoundaryVersions.ofPython(literals.toString()),

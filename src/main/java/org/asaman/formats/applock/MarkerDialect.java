@@ -26,8 +26,6 @@ enum MarkerDialect {
   LEADING_NUMBERS;
 
   private static final String RELEASE = "platform_release";
-  static final Set<String> VERSION_VARIABLES =
-      Set.of("implementation_version", "python_full_version", "python_version");
   private static final Set<String> ORDERINGS = Set.of("<", "<=", ">", ">=");
   private static final Pattern LIST_SEPARATOR = Pattern.compile("[\\s,|]+");
   private static final Pattern NON_NUMERIC_SUFFIX = Pattern.compile("(?<=\\d)\\.?[^\\d.*].*");
@@ -78,7 +76,8 @@ enum MarkerDialect {
       return Optional.of(comparison)
           .filter(_ ->
               comparison.left().isVariable()
-                  && (this == LEADING_NUMBERS || VERSION_VARIABLES.contains(variable)))
+                  && (this == LEADING_NUMBERS
+                      || UvMarkerNormalizer.VERSION_VARIABLES.contains(variable)))
           .map(_ ->
               LIST_SEPARATOR
                   .splitAsStream(comparison.literal())
@@ -91,7 +90,7 @@ enum MarkerDialect {
         || !(ORDERINGS.contains(operator) || operator.equals("==") || operator.equals("!="))) {
       return Optional.empty();
     }
-    boolean namesVersion = isRelease && isVersion(comparison.literal());
+    boolean namesVersion = isRelease && UvMarkerNormalizer.isVersion(comparison.literal());
     if (this == LEADING_NUMBERS) {
       return Optional.of(comparison)
           .filter(_ -> namesVersion)
@@ -99,7 +98,9 @@ enum MarkerDialect {
     }
     boolean comparesVersions =
         namesVersion
-            && (this == TEXT ? "darwin".equals(environment.get("sys_platform")) : isVersion(value));
+            && (this == TEXT
+                ? "darwin".equals(environment.get("sys_platform"))
+                : UvMarkerNormalizer.isVersion(value));
     return Optional.of(compareAsText(comparison, value)).filter(_ -> !comparesVersions);
   }
 
@@ -110,10 +111,6 @@ enum MarkerDialect {
         || (this == TEXT
             ? Version.tryParse(value).equals(Optional.of(Version.parse(word)))
             : value.startsWith(word + "."));
-  }
-
-  static boolean isVersion(String pattern) {
-    return Version.tryParse(pattern.replace(".*", "")).isPresent();
   }
 
   private static String keepNumbers(String version) {

@@ -125,7 +125,7 @@ record UvManifestComparer(UvLock lock, OutdatedLockCheck lockCheck) {
         Optional.empty(),
         constraints.stream()
             .filter(constraint ->
-                constraint.requirement().marker().flatMap(UvMarkerNormalizer::normalize).stream()
+                constraint.requirement().marker().stream()
                     .noneMatch(marker ->
                         lockCheck.markerComparer().areEquivalent(marker, Marker.of(false))))
             .map(constraint ->

@@ -1,6 +1,7 @@
 package org.asaman.formats.applock;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -11,6 +12,9 @@ import org.asaman.formats.requirements.VersionSpecifier;
 /// Reduces a marker to what uv's parser keeps of it. uv drops an invalid comparison, such as
 /// `python_version < "3.*"`, and all but the release numbers of a Python version.
 final class UvMarkerNormalizer {
+  static final Set<String> VERSION_VARIABLES =
+      Set.of("implementation_version", "python_full_version", "python_version");
+
   private UvMarkerNormalizer() {}
 
   /// Returns empty if no comparison is left, so that the marker always holds.
@@ -31,7 +35,7 @@ final class UvMarkerNormalizer {
   }
 
   private static String normalizeLiteral(Marker.Comparison comparison) {
-    return MarkerDialect.VERSION_VARIABLES.contains(comparison.variable())
+    return VERSION_VARIABLES.contains(comparison.variable())
         ? splitWords(comparison.rawLiteral())
             .map(UvMarkerNormalizer::keepRelease)
             .collect(Collectors.joining(" "))
@@ -48,7 +52,7 @@ final class UvMarkerNormalizer {
     if (comparison.variable().equals("extra")) {
       return operator.equals("==") || operator.equals("!=");
     }
-    if (!MarkerDialect.VERSION_VARIABLES.contains(comparison.variable())) {
+    if (!VERSION_VARIABLES.contains(comparison.variable())) {
       return !operator.equals("~=");
     }
     if (operator.endsWith("in")) {
@@ -59,14 +63,18 @@ final class UvMarkerNormalizer {
         ExceptionTranslator.tryParse(() -> VersionSpecifier.parse(operator + literal)).isPresent();
     return isInverted
         ? Version.tryParse(literal).isPresent() && (isSpecifier || operator.equals("~="))
-        : MarkerDialect.isVersion(literal) && isSpecifier;
+        : isVersion(literal) && isSpecifier;
+  }
+
+  static boolean isVersion(String pattern) {
+    return Version.tryParse(pattern.replace(".*", "")).isPresent();
   }
 
   private static Stream<String> splitWords(String text) {
     return Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty());
   }
 
-  /// Returns `3.15` for `1!3.015rc1`. Keeps a wildcard.
+  /// Drops all but the release numbers and a wildcard, so that `3.15rc1` becomes `3.15`.
   private static String keepRelease(String pattern) {
     return Version.parse(pattern.replace(".*", "")).release().stream()
         .map(String::valueOf)

@@ -137,8 +137,8 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   /// that until it resolves again, as for a new version of the project, and then installs a release
   /// that nobody has reviewed.
   ///
-  /// @param isRoot whether uv locks the requirements for all extras and environments, as it does
-  ///   for a member of the workspace
+  /// @param isRoot true for the requirements of a script, a group or a member of the workspace. uv
+  ///   locks those for all extras and environments
   private void requireLocked(List<RecordedRequirement> recorded, boolean isRoot) {
     Map<String, String> markers = lockCheck.markers();
     String python = markers.getOrDefault("python_full_version", "");
