@@ -5,18 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.TomlEdit;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
-import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFile;
 import org.asaman.sync.render.GeneratedFiles;
@@ -24,7 +20,6 @@ import org.asaman.sync.update.BacklogCheck;
 import org.asaman.sync.update.ProjectUpdateCheck;
 import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.OutputFormat;
-import org.asaman.sync.write.SettingsWriter;
 
 /// Runs `asaman sync --check-all`, after the sync has written its files and before it installs. It
 /// saves each result at once, so that the next run continues where this one has ended.
@@ -32,33 +27,23 @@ import org.asaman.sync.write.SettingsWriter;
 /// @param comments the verified file's check comments
 record BacklogStep(
     WheelBuildService engine, SyncLog log, SyncPlan plan, Map<Release, CheckComment> comments) {
-  /// Checks the releases that have no result.
-  ///
-  /// @throws SyncStoppedException with every stop and error, after saving the other results
-  void checkAll() throws InterruptedException {
-    enableUpdateCheck();
-    check(_ -> true);
-  }
-
-  /// Checks the releases again that an earlier `--check-all` has stopped in this clone, so that a
-  /// plain sync cannot install them.
-  void repeatStopped() throws InterruptedException {
+  /// Throws if the verified file records a stop, and this sync cannot repeat the check.
+  static void requireNoStopUnlessChecked(SyncPlan plan) {
     SyncRequest request = plan.request();
-    List<Release> stopped = BacklogCheck.listStopped(plan, comments);
-    if (stopped.isEmpty()) {
-      return;
-    }
-    if (request.locked() || request.build().bundle().isPresent()) {
+    List<Release> stopped = BacklogCheck.listStopped(plan);
+    if (!stopped.isEmpty() && (request.locked() || request.build().bundle().isPresent())) {
       throw AsamanException.outdated(
           request.input(),
           "`asaman sync --check-all` has stopped a locked release",
           stopped.stream().map(Release::displayName).toList(),
           request.syncHint("to see why, run", List.of()));
     }
-    check(stopped::contains);
   }
 
-  private void check(Predicate<Release> filter) throws InterruptedException {
+  /// Checks the releases that have no result.
+  ///
+  /// @throws SyncStoppedException with every stop and error, after saving the results
+  void run() throws InterruptedException {
     SyncRequest request = plan.request();
     VerificationPolicy policy = request.readPolicy();
     BacklogCheck check =
@@ -70,8 +55,7 @@ record BacklogStep(
                 policy.config(),
                 request.sources().mayBuild()),
             policy,
-            comments,
-            filter);
+            comments);
     check.run(newComments -> save(GeneratedFiles.render(plan, newComments).verified()));
     VerificationRunResult run = check.result();
     if (!run.passes()) {
@@ -80,20 +64,6 @@ record BacklogStep(
     if (!run.evaluatedWheels().isEmpty()) {
       log.memory().markUncacheable();
       log.report(new SyncChange.Checked(run));
-    }
-  }
-
-  /// Saves `check-updates = true` if the settings omit it. Only with that setting does `asaman
-  /// verify wheels --since` confirm the results, so that a pull request cannot forge one.
-  private void enableUpdateCheck() {
-    if (plan.request().readVerifyConfig().verify().omitsUpdateCheck()) {
-      SettingsUpdate update = SettingsUpdate.of(plan.project(), plan.request());
-      TomlEdit edit =
-          new TomlEdit(
-              update.table().tablePath(),
-              Map.of(BooleanVerificationSetting.CHECK_UPDATES.toString(), true));
-      SettingsWriter.save(update.file(), List.of(edit), log);
-      remindToCommit(update.file());
     }
   }
 

@@ -2,11 +2,15 @@ package org.asaman.sync;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -52,7 +56,7 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     if (!run.passes()) {
       throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.CHANGES);
     }
-    updates.report(checkedUpdates, plan);
+    updates.report(checkedUpdates);
   }
 
   private List<WheelVerificationResult> check(
@@ -64,9 +68,18 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     log.onEvent(new ProgressEvent.Stage("checking the new wheels"));
     BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
     PackageIndexClients indexes = plan.project().indexesOfBuilds(planner);
-    // A yanked build dependency is no new pin here: the resolver takes one only if it is required.
+    Set<Release> usedTools =
+        plan.wheels(PlannedWheel.Action.KEEP).stream()
+            .filter(Predicate.not(plan::addsWheel))
+            .flatMap(planned -> planned.entry().stream())
+            .flatMap(entry -> entry.buildRequirements().stream())
+            .collect(Collectors.toSet());
     WithdrawnReleaseCheck.Result pins =
-        new WithdrawnReleaseCheck(plan, pin -> pin.builtEntry().isEmpty(), policy, log)
+        new WithdrawnReleaseCheck(
+                plan,
+                pin -> pin.builtEntry().isEmpty() || !usedTools.contains(pin.release()),
+                policy,
+                log)
             .run(wheels, indexes);
     if (!pins.errors().isEmpty()) {
       return pins.errors();
@@ -74,6 +87,7 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     List<WheelVerificationResult> results =
         new ArrayList<>(
             new BuiltWheelCheck(engine, planner, plan, indexes.sdistIndex()).run(wheels));
+    results.addAll(pins.yankedTools());
     List<WheelsFromAsamanSync.OnlyBinaryWheel> published = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
       results.addAll(pins.findUnlistedTools(planned));

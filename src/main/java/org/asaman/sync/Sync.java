@@ -80,9 +80,10 @@ public record Sync(
               hasher,
               log);
     }
+    BacklogStep.requireNoStopUnlessChecked(plan);
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
-    UpdateStep updates = new UpdateStep(engine, log);
+    UpdateStep updates = new UpdateStep(engine, log, checksAll);
     try {
       plan =
           new SyncBuilder(engine, log, command, longBuilds, new GateStep(engine, log, updates)::run)
@@ -93,12 +94,10 @@ public record Sync(
       new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
       new WriteStep(engine, log)
           .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
-      BacklogStep backlog = new BacklogStep(engine, log, plan, updates.checkComments());
       if (checksAll) {
-        backlog.checkAll();
+        new BacklogStep(engine, log, plan, updates.checkComments()).run();
       } else {
         updates.reportTrusted(plan.request());
-        backlog.repeatStopped();
       }
     } catch (SyncStoppedException e) {
       throw e.withWarning(

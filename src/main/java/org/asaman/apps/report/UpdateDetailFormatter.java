@@ -1,8 +1,13 @@
 package org.asaman.apps.report;
 
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -11,10 +16,11 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.result.FileExecutionRisk;
-import org.asaman.proof.result.FindingType;
+import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationFindingDetail.NewBehavior;
 import org.asaman.proof.result.VerificationFindingDetail.SourceLine;
+import org.asaman.proof.result.VerificationFindingDetail.Wait;
 import org.asaman.proof.result.gate.Outcome;
 import org.asaman.proof.result.gate.Reason;
 
@@ -34,6 +40,9 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   private static final int SHORT_PREVIEW_LINES = 3;
   private static final int MAX_LOG_LINES = 5;
   private static final int MAX_REMARK_LINES = 3;
+  private static final DateTimeFormatter TIME_FORMAT =
+      DateTimeFormatter.ofPattern("d MMMM 'at' HH:mm 'UTC'", Locale.ENGLISH)
+          .withZone(ZoneOffset.UTC);
 
   /// The output lines that describe `findings`. If `findings` is empty, the lines describe a
   /// problem of the whole release.
@@ -94,6 +103,7 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
   /// beyond the limit.
   List<String> formatStops(int lineLimit) {
     List<Block> blocks = new ArrayList<>();
+    row.findWait().ifPresent(wait -> blocks.add(describe(wait)));
     // One file can stop an update for two reasons, and is quoted only for the first.
     Set<String> quotedPaths = new HashSet<>();
     WheelsWithSameFindings.groupBy(row.stops().stream().flatMap(this::listBlocks), Block::lines)
@@ -165,7 +175,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     if (!archives.isEmpty() && report.hasOtherWheelsInRelease(row.firstResult().artifact())) {
       lines.add("in " + ProblemFormatter.abbreviateList(archives, 1));
     }
-    if (row.stops().stream().anyMatch(stop -> stop.repositoryProblems().isEmpty())) {
+    if (row.findWait().isEmpty()
+        && row.stops().stream().anyMatch(stop -> stop.repositoryProblems().isEmpty())) {
       describeRepository().ifPresent(lines::add);
     }
     return lines;
@@ -201,7 +212,8 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
               List.of()));
     }
     for (List<VerificationFinding> findings :
-        VerificationFindingFormatter.groupByDirectory(stop.findings())) {
+        VerificationFindingFormatter.groupByDirectory(
+            stop.findings().stream().filter(finding -> finding.findWait().isEmpty()).toList())) {
       Optional<NewBehavior> behavior = findings.getFirst().newBehavior();
       blocks.add(
           behavior
@@ -209,6 +221,19 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
               .orElseGet(() -> describe(findings, stop)));
     }
     return blocks.stream();
+  }
+
+  private Block describe(Wait wait) {
+    // Round up, so that the release does pass at the time shown.
+    Instant end = wait.end().plusSeconds(59).truncatedTo(ChronoUnit.MINUTES);
+    return new Block(
+        Stream.of(
+                UpdateRemark.ofAge(wait.uploadTime()).describe() + ", and " + wait.obstacle(),
+                "passes by itself on " + TIME_FORMAT.format(end))
+            .flatMap(sentence -> wrap(sentence).stream())
+            .toList(),
+        List.of(),
+        List.of());
   }
 
   private List<String> describe(NewBehavior behavior) {
@@ -232,9 +257,6 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     List<String> lines =
         new ArrayList<>(wrap(VerificationFindingFormatter.formatHeadline(findings)));
     VerificationFinding finding = findings.getFirst();
-    Optional.ofNullable(row.description().equalPaths().get(finding.path()))
-        .filter(_ -> finding.type() != FindingType.NEW_IN_UPDATE)
-        .ifPresent(path -> lines.addAll(wrap(INDENT + "it equals " + path + " in the commit")));
     List<String> quote = new ArrayList<>();
     Optional<VerificationFinding> change = row.compareWithPrevious(finding);
     if (finding.equals(stop.findings().getFirst())

@@ -17,6 +17,7 @@ import org.asaman.proof.result.gate.Outcome;
 record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output) {
   private static final int MAX_STOP_LINES = 20;
   private static final int MAX_REMARKS = 6;
+  private static final int MAX_FOLDED_ROWS = 100;
   private static final int WIDTH = 100;
 
   void appendStops() {
@@ -67,7 +68,19 @@ record UpdateMarkdownFormatter(VerificationReport report, MarkdownBuilder output
     List<UpdateRow> rows = select(Outcome.UNCHECKED);
     if (!rows.isEmpty()) {
       output.appendParagraph("### Unchecked");
-      appendTable(rows, "reason");
+      List<UpdateRow> folded = UpdateRow.listFolded(rows);
+      if (folded.size() < rows.size()) {
+        appendTable(
+            rows.stream().filter(row -> folded.isEmpty() || !row.hasOnlyMachineCode()).toList(),
+            "reason");
+      }
+      if (!folded.isEmpty()) {
+        output.appendParagraph(
+            "Machine code: "
+                + ProblemFormatter.abbreviateList(
+                    folded.stream().map(row -> formatCodeSpan(row.formatRelease())).toList(),
+                    MAX_FOLDED_ROWS));
+      }
     }
   }
 

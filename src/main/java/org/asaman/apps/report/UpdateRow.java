@@ -23,6 +23,7 @@ import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.UpdateDescription;
 import org.asaman.proof.result.UpdateRemark;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail.Wait;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -153,6 +154,41 @@ public record UpdateRow(
         : locked;
   }
 
+  /// Returns the wait of a young release, if it stops for nothing else.
+  Optional<Wait> findWait() {
+    List<Optional<Wait>> waits =
+        wheels.stream()
+            .filter(WheelVerificationVerdict::fails)
+            .map(WheelVerificationVerdict::findWait)
+            .toList();
+    return waits.stream()
+        .filter(_ -> !waits.contains(Optional.empty()))
+        .flatMap(Optional::stream)
+        .max(Comparator.comparing(Wait::end));
+  }
+
+  /// Returns the rows that share one line, because they would all say only `machine code`.
+  static List<UpdateRow> listFolded(List<UpdateRow> rows) {
+    List<UpdateRow> folded = rows.stream().filter(UpdateRow::hasOnlyMachineCode).toList();
+    return folded.size() > 1 ? folded : List.of();
+  }
+
+  String formatRelease() {
+    return DisplayTextSanitizer.escape(displayName());
+  }
+
+  boolean hasOnlyMachineCode() {
+    return outcome == Outcome.UNCHECKED
+        && update().obstacle().isEmpty()
+        && files().stream()
+            .filter(file -> file.outcome() == Outcome.UNCHECKED)
+            .allMatch(file -> file.reason().isAboutMachineCode())
+        && kind() == PackageChange.Kind.UPGRADED
+        && !isAccepted()
+        && listRemarks().isEmpty()
+        && listChangeDetails().isEmpty();
+  }
+
   boolean isForDevelopment() {
     return change.filter(PackageChange::isForDevelopment).isPresent();
   }
@@ -223,7 +259,9 @@ public record UpdateRow(
         Stream.concat(
                 obstacle.map(UpdateRow::formatObstacle).stream(),
                 UpdatedFilesFormatter.listGaps(files()).stream()
-                    .filter(_ -> obstacle.isEmpty() && outcome == Outcome.UNCHECKED))
+                    .filter(_ ->
+                        obstacle.isEmpty()
+                            && (outcome == Outcome.UNCHECKED || findWait().isPresent())))
             .toList();
     return (isAccepted() ? "accepted, " : "")
         + (reasons.isEmpty() ? formatRevision(source().orElseThrow()) : String.join(", ", reasons));
@@ -280,10 +318,14 @@ public record UpdateRow(
   List<String> listRemarks() {
     return Stream.concat(
             wheels.stream()
+                .filter(wheel ->
+                    wheel.verdicts().noneMatch(verdict -> verdict.reason() == Reason.YANKED))
                 .flatMap(wheel -> wheel.result().publication().yankReason().stream())
                 .map("yanked: "::concat),
             WheelsWithSameFindings.groupBy(
                     description().remarks().stream()
+                        .filter(remark ->
+                            remark.kind() != UpdateRemark.Kind.RECENT || findWait().isEmpty())
                         .sorted(Comparator.comparing(UpdateRemark::kind)),
                     remark ->
                         remark.kind() == UpdateRemark.Kind.UNREADABLE_MODULE

@@ -96,7 +96,7 @@ final class UpdatedFilesFormatter {
       case NO_COMMIT -> "no commit to compare with";
       case MACHINE_CODE -> "published machine code, as in the old release";
       case UNREAD_WHEEL -> "a wheel for another platform";
-      case MACHINE_CODE_SOURCE -> "not from the commit, in the source of unchecked machine code";
+      case MACHINE_CODE_SOURCE -> "not from the commit, beside unchecked machine code";
       case UNREADABLE_MODULE -> "the tripwire could not read it or follow it to its end";
       case GENERATED -> "generated in the old release too, and can do nothing new";
       case NEW_GENERATED -> "new data or assets among generated files of that kind";

@@ -14,6 +14,7 @@ import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
@@ -82,7 +83,9 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
   private static boolean rebuildMayHelp(WheelsWithSameFindings group) {
     return group.firstResult().wheelComparison() instanceof QuickVerificationResult
         && (group.repositoryResult().isEmpty()
-            || !group.findings().stream().allMatch(VerificationFinding::existsInReference));
+            || !group.findings().stream()
+                .allMatch(finding ->
+                    finding.existsInReference() || finding.type() == FindingType.NEW_IN_UPDATE));
   }
 
   /// Returns false if the wheel is for another platform, or if its build has already failed.
@@ -95,11 +98,11 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
 
   /// Returns advice for a failed comparison with a git repository, such as asking the maintainers
   /// to push a missing tag.
-  static Optional<Hint> suggestForRepository(GitRepositoryCheckResult.ProblemReason reason) {
+  static Optional<Hint> suggestForRepository(GitRepositoryCheckResult.RepositoryProblem problem) {
     // Problems that a setting can fix get no advice here, because `suggestRepositorySettings`
     // covers them.
     return Optional.ofNullable(
-            switch (reason) {
+            switch (problem.reason()) {
               case OTHER_REPOSITORY ->
                   "check that the project really moved before you install this release";
               case NOT_ON_BRANCH -> "review that commit before you install this release";
@@ -108,7 +111,10 @@ record VerificationFailureHints(Set<Hint> fixes, Set<String> ruleIds, Optional<H
               case NO_COMMIT -> "ask the maintainers to push the tag of this release";
               case GENERATED ->
                   "review the release's files, or ask its maintainers how they are generated";
-              case UNREACHABLE, SUBMODULE -> "check that git can reach the host, and run again";
+              case UNREACHABLE, SUBMODULE ->
+                  problem.repositoryNotFound()
+                      ? "find out why the repository is gone, or whether it needs a login"
+                      : "check that git can reach the host, and run again";
               case UNREADABLE -> "report it to the publisher, or use another version";
               case NO_REPOSITORY, NEW_REPOSITORY, HOST_NOT_ALLOWED, TOO_LARGE -> null;
             })

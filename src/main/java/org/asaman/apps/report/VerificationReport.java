@@ -4,11 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.DiffPreviewSelector;
 import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -16,6 +20,7 @@ import org.asaman.proof.result.RebuildCheckResult;
 import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail.Wait;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -149,11 +154,33 @@ public record VerificationReport(
   }
 
   List<Hint> listHintsOfStops() {
-    return updates.stream()
-        .flatMap(row -> row.stops().stream())
-        .flatMap(stop -> hintsFor(stop).stream())
+    return Stream.concat(
+            updates.stream()
+                .flatMap(row -> row.stops().stream())
+                .flatMap(stop -> hintsFor(stop).stream()),
+            suggestOlderReleases())
         .distinct()
         .toList();
+  }
+
+  /// Returns one hint for each lock with releases that wait.
+  private Stream<Hint> suggestOlderReleases() {
+    Function<UpdateRow, Wait> waitOf = row -> row.findWait().orElseThrow();
+    return WheelsWithSameFindings.groupBy(
+            updates.stream().filter(row -> row.findWait().flatMap(Wait::older).isPresent()),
+            waitOf.andThen(Wait::lock))
+        .map(rows -> {
+          Wait first = waitOf.apply(rows.getFirst());
+          List<Release> older =
+              rows.stream()
+                  .map(row ->
+                      new Release(
+                          ProjectName.of(row.name()), waitOf.apply(row).older().orElseThrow()))
+                  .toList();
+          return PackageManager.of(first.lock())
+              .lockAdapter()
+              .lockOlderHint(first.lock(), older, first.cooldown());
+        });
   }
 
   public boolean isReview() {

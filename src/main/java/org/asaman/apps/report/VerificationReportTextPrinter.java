@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
@@ -133,8 +134,20 @@ public record VerificationReportTextPrinter(
       return;
     }
     int width = Math.min(output.width(), MAX_ROW_WIDTH);
+    List<UpdateRow> folded = verbose ? List.of() : UpdateRow.listFolded(rows);
     UpdateTable table = UpdateTable.fit(rows.stream().map(UpdateRow::cells).toList(), width);
     for (UpdateRow row : rows) {
+      if (!folded.isEmpty() && row.hasOnlyMachineCode()) {
+        if (row.displayName().equals(folded.getFirst().displayName())) {
+          printProse(
+              row.outcome()
+                  + "  machine code: "
+                  + folded.stream()
+                      .map(UpdateRow::formatRelease)
+                      .collect(Collectors.joining(", ")));
+        }
+        continue;
+      }
       table.format(row.cells()).forEach(this::printVerbatim);
       row.listChangeDetails().forEach(detail -> printProse(INDENT + detail));
       new UpdateDetailFormatter(
@@ -202,7 +215,10 @@ public record VerificationReportTextPrinter(
     List<Hint> hints =
         new ArrayList<>(report.diffHint().filter(_ -> report.hasRoomForHint()).stream().toList());
     hints.addAll(advice.fixes());
-    if (!verbose && report.failures().stream().anyMatch(group -> !group.findings().isEmpty())) {
+    if (!verbose
+        && report.failures().stream()
+            .flatMap(group -> group.findings().stream())
+            .anyMatch(finding -> finding.findWait().isEmpty())) {
       hints.add(Hint.of("to see every difference, pass `-v`"));
     }
     advice.acceptHint().ifPresent(hints::add);

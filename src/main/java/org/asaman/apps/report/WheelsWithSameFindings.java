@@ -20,6 +20,7 @@ import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.QuickVerificationResult;
+import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
@@ -133,8 +134,7 @@ public record WheelsWithSameFindings(
     List<String> details = problems.stream().skip(1).map(problem -> problem.describe()).toList();
     List<Hint> hints =
         problems.stream()
-            .flatMap(
-                problem -> VerificationFailureHints.suggestForRepository(problem.reason()).stream())
+            .flatMap(problem -> VerificationFailureHints.suggestForRepository(problem).stream())
             .toList();
     Message message = problems.getFirst().message().withDetails(details).withHints(hints);
     return new WheelsWithSameFindings(wheels, decision, result.label(), message, false, findings);
@@ -171,6 +171,11 @@ public record WheelsWithSameFindings(
     Message message;
     if (namesFirstFile) {
       message = summarizeFindings(findings, findings.size());
+    } else if (wheel.update().filter(UpdateCheckResult::movesToUrl).isPresent()) {
+      message =
+          Message.of(
+              "moves to git or a URL that the project has not used for it",
+              Hint.of("check who controls the new source before you accept it"));
     } else if (comparison instanceof QuickVerificationResult quickCheck
         && (quickCheck.isExplainedBySdist() || (needsNewSummary && findings.isEmpty()))) {
       message = Message.of("only a rebuild can give the result that you require");

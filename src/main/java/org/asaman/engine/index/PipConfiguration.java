@@ -145,7 +145,8 @@ public final class PipConfiguration {
         }
       }
     }
-    PackageIndexSelector indexSelector = new PackageIndexSelector(configuredIndexes);
+    PackageIndexSelector indexSelector =
+        new PackageIndexSelector(configuredIndexes, listPublicIndexes(options, publicIndex));
     IndexConfiguration configuration = toIndexConfiguration().withOptions(options);
     List<IndexUrl> generalIndexes =
         new ArrayList<>(
@@ -157,6 +158,33 @@ public final class PipConfiguration {
         generalIndexes,
         indexSelector,
         isKeyringDisabled ? Keyring.NONE : new Keyring(environment, indexSelector));
+  }
+
+  /// Returns PyPI and its configured mirror. If the project does not search PyPI, its main indexes
+  /// take that place.
+  private List<IndexUrl> listPublicIndexes(
+      PackageIndexOptions options, Supplier<IndexUrl> publicIndex) {
+    if (options.noIndex()) {
+      return List.of();
+    }
+    List<ConfiguredPackageIndex> searched =
+        options.configuredIndexes().stream()
+            .filter(index -> index.role() != ConfiguredPackageIndex.Role.EXPLICIT)
+            .toList();
+    boolean searchesPyPi =
+        searched.stream()
+            .anyMatch(configured ->
+                configured.index().stream().allMatch(index -> index.equals(publicIndex.get())));
+    List<IndexUrl> indexes =
+        new ArrayList<>(List.of(defaultIndexes(options, publicIndex).getFirst()));
+    searched.stream()
+        .filter(index -> !searchesPyPi && index.role() == ConfiguredPackageIndex.Role.MAIN)
+        .forEach(index -> index.index().ifPresent(indexes::add));
+    Stream.concat(
+            options.extraIndexes().stream(), defaultIndexes(options, publicIndex).stream().skip(1))
+        .filter(index -> index.equals(publicIndex.get()))
+        .forEach(indexes::add);
+    return indexes;
   }
 
   /// Returns the indexes for packages that would normally come from PyPI: `--index-url` if given,

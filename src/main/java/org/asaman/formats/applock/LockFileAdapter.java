@@ -1,6 +1,7 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -32,6 +34,8 @@ public abstract class LockFileAdapter {
     LOCK_IGNORED_BY_BUILDS,
     PYLOCK_AS_MAIN_LOCK
   }
+
+  static final String LOCK_OLDER = "to lock older releases, run";
 
   private final String lockName;
   private final String signatureRegex;
@@ -170,6 +174,58 @@ public abstract class LockFileAdapter {
     String pins =
         releases.stream().map(release -> "`" + release + "`").collect(Collectors.joining(", "));
     return Hint.of("%s, undo the change of %s, or require %s".formatted(purpose, lock, pins));
+  }
+
+  /// Returns a hint that locks some packages again, without their young releases.
+  ///
+  /// @param older the newest release of each package that is old enough
+  public Hint lockOlderHint(Path lock, List<Release> older, Duration cooldown) {
+    List<String> command = lockOlderCommand(lock, older, cooldown);
+    String bounds =
+        listExcluding(lock, older).stream()
+            .map(edge -> edge.name().value())
+            .distinct()
+            .collect(Collectors.joining(", "));
+    if (command.isEmpty()) {
+      return Hint.of(
+          "to lock older releases, require %s and update %s"
+              .formatted(
+                  older.stream()
+                      .map(release -> "`" + atMost(release) + "`")
+                      .collect(Collectors.joining(", ")),
+                  lock));
+    }
+    return Hint.command(
+        bounds.isEmpty()
+            ? LOCK_OLDER
+            : "to lock older releases, lower the version of "
+                + bounds
+                + " in pyproject.toml, and run",
+        command);
+  }
+
+  /// Returns the command for [#lockOlderHint], or no words if the package manager has none.
+  List<String> lockOlderCommand(Path lock, List<Release> older, Duration cooldown) {
+    return List.of();
+  }
+
+  static String atMost(Release release) {
+    return release.name() + "<=" + release.version().withoutLocal();
+  }
+
+  /// Returns the project's own requirements that rule out one of these releases, as the one that
+  /// `uv add` has just written does.
+  static List<DependencyEdge> listExcluding(Path lock, List<Release> releases) {
+    return ExceptionTranslator.tryFind(() ->
+            PyprojectDependencies.readNextTo(lock).map(PyprojectDependencies::allDependencies))
+        .orElse(List.of())
+        .stream()
+        .filter(edge ->
+            releases.stream()
+                .anyMatch(release ->
+                    release.name().equals(edge.name())
+                        && !edge.versionConstraint().test(release.version())))
+        .toList();
   }
 
   /// Returns the command that installs the locked packages, such as `uv sync`.

@@ -1,6 +1,7 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -8,6 +9,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -61,6 +63,12 @@ final class PdmLockFileAdapter extends LockFileAdapter {
   @Override
   public List<Hint> updateLockHints(Path lock, String python) {
     return List.of(updateLockHint(lock, "-p", "pdm", "lock", "--update-reuse"));
+  }
+
+  @Override
+  List<String> lockOlderCommand(Path lock, List<Release> older, Duration cooldown) {
+    return commandFor(
+        lock, "-p", "pdm", "lock", "--exclude-newer", Math.max(1, cooldown.toHours()) + "h");
   }
 
   @Override

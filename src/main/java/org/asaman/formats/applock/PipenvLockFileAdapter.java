@@ -1,6 +1,7 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -45,6 +47,13 @@ final class PipenvLockFileAdapter extends LockFileAdapter {
         Hint.of(
             "if you deleted a package from " + manifest + ", run `pipenv uninstall` with its name"),
         Hint.command("to update it, run", pipenvCommand(lock, "upgrade", "--dev")));
+  }
+
+  @Override
+  List<String> lockOlderCommand(Path lock, List<Release> older, Duration cooldown) {
+    return Stream.concat(
+            pipenvCommand(lock, "upgrade").stream(), older.stream().map(Release::toString))
+        .toList();
   }
 
   @Override

@@ -1,12 +1,15 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -45,6 +48,19 @@ final class PoetryLockFileAdapter extends LockFileAdapter {
         : List.of(
             updateLockHint(lock, "-C", "poetry", "lock", "--no-update"),
             Hint.of("with Poetry 2, leave out `--no-update`"));
+  }
+
+  @Override
+  List<String> lockOlderCommand(Path lock, List<Release> older, Duration cooldown) {
+    return Stream.of(
+            Stream.of(
+                "env",
+                "POETRY_SOLVER_MIN_RELEASE_AGE="
+                    + Math.ceilDiv(cooldown.toSeconds(), Duration.ofDays(1).toSeconds())),
+            commandFor(lock, "-P", "poetry", "update", "--lock").stream(),
+            older.stream().map(release -> release.name().value()))
+        .flatMap(words -> words)
+        .toList();
   }
 
   @Override

@@ -9,8 +9,7 @@ public enum BooleanVerificationSetting {
   ALL_GROUPS,
   ALL_EXTRAS,
   REPOSITORY,
-  /// Rejects a dependency update if it installs a file that is in neither the new release's git
-  /// commit nor the previous release.
+  /// Makes `asaman verify --since` run the check of updates on published wheels too.
   CHECK_UPDATES;
 
   /// Returns true if this flag only adds packages to verify, so it cannot fail a wheel that passed

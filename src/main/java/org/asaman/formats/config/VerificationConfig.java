@@ -1,5 +1,6 @@
 package org.asaman.formats.config;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,18 +14,26 @@ import org.asaman.formats.requirements.Version;
 /// @param require the minimum result that a wheel needs to pass, such as `equivalent`
 /// @param flags the on/off settings that are enabled
 /// @param declinesUpdateCheck whether `check-updates` is false, rather than absent
+/// @param cooldown how long a young release waits; zero for `cooldown = false`
 /// @param acceptedFindings the reported problems that the user has accepted in
 ///   `asaman-accepted.toml`
 public record VerificationConfig(
     Optional<VerificationResultLabel> require,
     Set<BooleanVerificationSetting> flags,
     boolean declinesUpdateCheck,
+    Optional<Duration> cooldown,
     List<AllowEntry> allow,
     GitRepositoryConfig repository,
     List<AcceptedFinding> acceptedFindings) {
   public static final VerificationConfig NONE =
       new VerificationConfig(
-          Optional.empty(), Set.of(), false, List.of(), GitRepositoryConfig.NONE, List.of());
+          Optional.empty(),
+          Set.of(),
+          false,
+          Optional.empty(),
+          List.of(),
+          GitRepositoryConfig.NONE,
+          List.of());
 
   /// A `[[tool.asaman.verify.allow]]` entry, which tells `asaman verify` to tolerate one kind of
   /// failure for a package.
@@ -55,6 +64,7 @@ public record VerificationConfig(
             require,
             Stream.concat(flags.stream(), Stream.of(flag)).collect(Collectors.toSet()),
             declinesUpdateCheck,
+            cooldown,
             allow,
             repository,
             acceptedFindings)
@@ -62,7 +72,8 @@ public record VerificationConfig(
   }
 
   public VerificationConfig withAcceptedFindings(List<AcceptedFinding> findings) {
-    return new VerificationConfig(require, flags, declinesUpdateCheck, allow, repository, findings);
+    return new VerificationConfig(
+        require, flags, declinesUpdateCheck, cooldown, allow, repository, findings);
   }
 
   /// Returns a key for testing whether two configurations are equivalent. The key ignores
@@ -90,6 +101,12 @@ public record VerificationConfig(
   /// Whether the settings leave `check-updates` unset.
   public boolean omitsUpdateCheck() {
     return !declinesUpdateCheck && !isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
+  }
+
+  /// Whether `asaman sync` and `asaman verify wheels` check updates, as they do unless
+  /// `check-updates` is false.
+  public boolean checksUpdates() {
+    return omitsUpdateCheck() || isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
   }
 
   /// Returns true if `text` is neither blank nor the placeholder `...`.

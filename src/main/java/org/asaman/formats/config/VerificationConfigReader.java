@@ -1,6 +1,7 @@
 package org.asaman.formats.config;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.DependencyCooldown;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
@@ -24,7 +26,9 @@ record VerificationConfigReader(Path folder) {
     table.rejectUnknownKeys(
         Stream.of(BooleanVerificationSetting.values())
             .map(BooleanVerificationSetting::toString)
-            .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")));
+            .collect(
+                Collectors.joining(
+                    " ", "require allow cooldown ", " repositories repository-hosts")));
     String updateCheckKey = BooleanVerificationSetting.CHECK_UPDATES.toString();
     Set<Boolean> updateChoices =
         Stream.concat(Stream.of(table), syncTables.keys().stream().map(syncTables::table))
@@ -42,11 +46,24 @@ record VerificationConfigReader(Path folder) {
                     : table.isTrue(flag.toString()))
             .collect(Collectors.toSet()),
         updateChoices.contains(false),
+        Optional.of("cooldown")
+            .filter(table::has)
+            .map(key ->
+                table.parseValue(
+                    key, table.stringBooleanOrTime(key), VerificationConfigReader::parseCooldown)),
         table.tables("allow").stream().map(VerificationConfigReader::parseAllowEntry).toList(),
         new GitRepositoryConfig(
             parseRepositories(table.tableOrEmpty("repositories")),
             table.parseEach("repository-hosts", VerificationConfigReader::parseHost)),
         List.of());
+  }
+
+  private static Duration parseCooldown(String text) {
+    return text.equals("false")
+        ? Duration.ZERO
+        : DependencyCooldown.parseDuration(text)
+            .orElseThrow(() ->
+                new IllegalArgumentException("expected a duration such as \"7 days\", or false"));
   }
 
   private static VerificationConfig.AllowEntry parseAllowEntry(TomlTableReader table) {

@@ -121,7 +121,11 @@ public enum ReasonCode {
   OTHER_INDEX(""),
 
   // An update needs a version of a dependency that no requirements file pins
-  UNPINNED_DEPENDENCY("");
+  UNPINNED_DEPENDENCY(""),
+
+  // The project newly pins a release that the index has yanked, or has only just received
+  YANKED(""),
+  YOUNG("");
 
   /// How older versions of asaman transformed a formatted sentence before hashing it.
   private enum LegacyForm {

@@ -14,6 +14,13 @@ public record DependencyUrlOrPath(String text) {
             .strip();
   }
 
+  /// Returns false for a path, even if it is written as a `file:` URL. A git repository always
+  /// counts as a URL.
+  public boolean isUrl() {
+    return isPinned()
+        || text.matches("(?is)(?!file:)[a-z][\\w+.-]+://.*|git\\+.*|[\\w.-]+@[\\w.-]+:.*");
+  }
+
   /// Returns true if the URL includes a full commit hash, so its content can never change.
   public boolean isPinned() {
     return text.matches("(?s).*[@# ]\\p{XDigit}{40}(\\p{XDigit}{24})?([#& ].*)?");

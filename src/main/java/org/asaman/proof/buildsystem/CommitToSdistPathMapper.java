@@ -1,5 +1,6 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
@@ -45,6 +46,32 @@ public final class CommitToSdistPathMapper {
           .findFirst()
           .ifPresent(sdistRoot ->
               commit.moveRootTo(sdistRoot, path -> !path.matches("Cargo\\.(toml|lock)|.*\\.rs")));
+    }
+  }
+
+  /// Whether a project directory with these paths has no package, so that a release job must
+  /// assemble it from other directories of the repository.
+  public static boolean hasOnlyBuildFiles(Stream<String> paths) {
+    return paths.noneMatch(
+        path -> path.contains("/") || (path.endsWith(".py") && !path.equals("setup.py")));
+  }
+
+  /// For such a project, takes each top-level directory of the release from the nearest parent
+  /// directory that has it.
+  public static void addDirectoriesOfParents(CommitFileTree commit, FileTree release) {
+    if (commit.projectDirectory().isEmpty() || !hasOnlyBuildFiles(commit.paths().stream())) {
+      return;
+    }
+    int depth = commit.projectDirectory().split("/", -1).length - 1;
+    for (String directory :
+        release.paths().stream()
+            .map(ArchiveMemberPaths::topLevelDirectory)
+            .filter(name -> !name.isEmpty())
+            .distinct()
+            .toList()) {
+      for (int up = 1; up <= depth && !commit.hasDirectory(directory); up++) {
+        commit.includeAtPath("../".repeat(up) + directory, directory);
+      }
     }
   }
 

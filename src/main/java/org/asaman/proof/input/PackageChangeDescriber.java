@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -113,7 +114,7 @@ final class PackageChangeDescriber {
   static Optional<Version> versionOf(RequirementLine line) {
     return line.target() instanceof RequirementTarget.NonIndexDependency dependency
         ? dependency.version()
-        : line.target().pinnedVersion();
+        : PackageManagerBuildConfig.exactVersion(line);
   }
 
   /// Returns a key that is equal for two requirements which install the same files from one source.
@@ -126,7 +127,7 @@ final class PackageChangeDescriber {
   }
 
   /// Returns the index, repository or URL, without credentials. A repository includes its commit.
-  private static String sourceOf(RequirementLine line) {
+  static String sourceOf(RequirementLine line) {
     String source =
         switch (line.target()) {
           case RequirementTarget.NonIndexDependency dependency -> dependency.source().text();

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -80,6 +81,33 @@ public record ProjectDifference(
         });
     removed.stream().map(PackageChangeDescriber::describeRemoval).forEach(changes::add);
     return changes.stream().distinct().toList();
+  }
+
+  /// Whether `line` takes a package from git or a URL that the project did not take it from before.
+  /// Another commit of the same repository is no move, and neither is a new package.
+  public boolean movesToUrl(RequirementLine line) {
+    Optional<String> url = findUrl(line);
+    List<RequirementLine> oldLines =
+        before.stream().filter(old -> old.project().equals(line.project())).toList();
+    return url.isPresent()
+        && line.project().isPresent()
+        && !oldLines.isEmpty()
+        && oldLines.stream().map(ProjectDifference::findUrl).noneMatch(url::equals);
+  }
+
+  /// Returns the repository or URL of a requirement without its revision. A path has none.
+  public static Optional<String> findUrl(RequirementLine line) {
+    return Optional.of(line)
+        .filter(_ ->
+            !(line.target() instanceof RequirementTarget.Named
+                || line.target() instanceof RequirementTarget.Invalid))
+        .map(_ ->
+            new DependencyUrlOrPath(
+                line.target() instanceof RequirementTarget.Git git
+                    ? "git+" + git.source().repositoryUrl()
+                    : PackageChangeDescriber.sourceOf(line)))
+        .filter(DependencyUrlOrPath::isUrl)
+        .map(DependencyUrlOrPath::baseUrl);
   }
 
   private static Map<ProjectName, List<RequirementLine>> groupByName(List<RequirementLine> lines) {

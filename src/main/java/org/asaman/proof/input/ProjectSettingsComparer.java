@@ -1,6 +1,7 @@
 package org.asaman.proof.input;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,14 +17,17 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -180,7 +184,24 @@ public final class ProjectSettingsComparer {
     List<String> baselineOptions =
         listSyncOptions(baselineConfig, baselineInput).map(toWorkingTreePaths).toList();
     addEachNotIn(Kind.OPTION, "", listSyncOptions(currentConfig, currentInput), baselineOptions);
+    ExceptionTranslator.tryGet(() -> ProjectCooldown.read(baselineInput, baselineConfig.verify()))
+        .ifPresent(before ->
+            compareCooldowns(before, ProjectCooldown.read(currentInput, currentConfig.verify())));
     return loosenedSettings();
+  }
+
+  private void compareCooldowns(ProjectCooldown before, ProjectCooldown now) {
+    addIfShorter("", before.period(), now.period());
+    Set<ProjectName> names = new TreeSet<>(now.byPackage().keySet());
+    names.addAll(before.byPackage().keySet());
+    names.forEach(name -> addIfShorter(name.value(), before.periodOf(name), now.periodOf(name)));
+  }
+
+  private void addIfShorter(String subject, Duration before, Duration now) {
+    if (now.compareTo(before) < 0) {
+      addLoosenedSetting(
+          Kind.COOLDOWN, subject, ProjectCooldown.format(before), ProjectCooldown.format(now));
+    }
   }
 
   private static Stream<String> listSyncOptions(ProjectConfig config, Path input) {
@@ -292,9 +313,12 @@ public final class ProjectSettingsComparer {
       addLoosenedSetting(
           Kind.REQUIRED_LEVEL, "", requiredLevelOf(baselineConfig), requiredLevelOf(currentConfig));
     }
-    oldSettings.flags().stream()
-        .filter(flag -> !newSettings.isEnabled(flag))
-        .sorted()
+    Stream.of(BooleanVerificationSetting.values())
+        .filter(flag ->
+            (oldSettings.isEnabled(flag) && !newSettings.isEnabled(flag))
+                || (flag == BooleanVerificationSetting.CHECK_UPDATES
+                    && oldSettings.checksUpdates()
+                    && !newSettings.checksUpdates()))
         .forEach(flag -> addLoosenedSetting(Kind.ofDisabledOption(flag), "", "", ""));
   }
 

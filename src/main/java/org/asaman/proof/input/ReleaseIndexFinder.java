@@ -45,7 +45,7 @@ public final class ReleaseIndexFinder {
   ///
   /// @param added the indexes that the settings have gained since
   public record IndexHistory(List<IndexUrl> earlier, List<IndexUrl> added, boolean hasChanged) {
-    static final IndexHistory NONE = new IndexHistory(List.of(), List.of(), false);
+    public static final IndexHistory NONE = new IndexHistory(List.of(), List.of(), false);
   }
 
   public ReleaseIndexFinder(
@@ -110,6 +110,20 @@ public final class ReleaseIndexFinder {
                     oldIndexes.stream().noneMatch(other -> isMirror(index, other, update, old)))
                 .findFirst()
                 .map(index -> new IndexChange(before, index.toString()))));
+  }
+
+  /// Whether the release comes only from indexes that the project uses beside the public one.
+  public boolean isFromPrivateIndex(DependencyToVerify dependency) {
+    IndexConfiguration configuration = allIndexes.configuration();
+    if (allIndexes.isOffline()
+        || configuration.listAllIndexes().stream()
+            .noneMatch(configuration.indexSelector()::isPrivate)) {
+      return false;
+    }
+    List<IndexUrl> indexes =
+        ExceptionTranslator.tryGet(() -> findIndexes(dependency, List.of())).orElse(List.of());
+    return !indexes.isEmpty()
+        && indexes.stream().allMatch(configuration.indexSelector()::isPrivate);
   }
 
   /// Whether `update` merely adds hashes to a release that `old` pinned without any, and the old

@@ -215,6 +215,12 @@ public final class VerifyTargetsResolver {
     return line != null && line.target() instanceof RequirementTarget.Invalid;
   }
 
+  /// Whether `result` is for a package that has moved to git or a URL since the baseline.
+  public boolean movesToUrl(WheelVerificationResult result) {
+    RequirementLine line = linesByUnverifiableResult.get(result);
+    return line != null && difference.orElseThrow().movesToUrl(line);
+  }
+
   private void addLines(InterpreterFilteredRequirements input, List<RequirementLine> lines) {
     Map<String, List<RequirementLine>> byName =
         requirementsByFile.computeIfAbsent(input.path(), _ -> new HashMap<>());

@@ -53,9 +53,12 @@ public enum Fact {
   UNUSED_SDIST_FILE,
   /// Every platform has a wheel, so no installer will build the sdist.
   SDIST_IS_SPARE,
-  /// The file is in the sdist, and the release's published wheel has machine code that asaman has
-  /// not checked.
+  /// The release's published wheel has machine code that asaman has not checked.
   BESIDE_MACHINE_CODE,
+
+  /// The file is of a kind that compiling a wheel leaves behind, such as Cython's output, a filled
+  /// template or the license of a bundled library.
+  IS_BUILD_OUTPUT,
 
   // How a file that differs relates to the old release.
 
@@ -72,6 +75,8 @@ public enum Fact {
   WAS_GENERATED,
   /// The file is data of the same kind as in the old release, or a module that uses no import,
   /// builtin or attribute that its old version did not use.
+  ///
+  /// For a young release: it has no new process, connection, decoded code or program.
   CAN_DO_NOTHING_NEW,
   /// The file is new data or a new asset, in a directory where the old release had generated files
   /// of the same kind.
@@ -100,6 +105,9 @@ public enum Fact {
   HAS_NOTHING_TO_SEARCH,
   /// The repository that the user's settings name does not exist.
   CONFIGURED_REPOSITORY_IS_GONE,
+
+  /// The old release's repository does not exist, and nothing shows that it was gone before.
+  REPOSITORY_HAS_VANISHED,
   /// The closest commit is not tagged as this release, and differs from it.
   HAS_INEXACT_COMMIT,
   /// The closest commit declares another version.
@@ -126,6 +134,15 @@ public enum Fact {
   LOST_ATTESTATION,
   /// The release comes from another index than the old release.
   CHANGES_INDEX,
+
+  /// The package now comes from git or a URL, and came from an index or another URL before.
+  MOVES_TO_URL,
+
+  /// The index has yanked a file that the project newly pins.
+  IS_YANKED,
+
+  /// A file that the project newly pins is younger than the project's cooldown.
+  IS_YOUNG,
   /// The release brings a package into the lock that no installed wheel requires.
   HAS_HIDDEN_REQUIREMENT,
   /// The installer would choose the version of a dependency, because no requirements file pins it.

@@ -34,6 +34,7 @@ public record LoosenedVerificationSetting(
     public static final Kind BUILDER_PROJECTS =
         new Kind("builder-projects", "more projects for builder");
     public static final Kind BUILD_SETTING = new Kind("build", "new build setting for");
+    public static final Kind COOLDOWN = new Kind("cooldown", "shorter cooldown");
     public static final Kind OPTION = new Kind("option", "new option");
     public static final Kind INDEX = new Kind("index", "changed indexes");
 

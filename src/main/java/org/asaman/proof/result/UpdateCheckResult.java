@@ -55,8 +55,18 @@ public record UpdateCheckResult(
 
   /// Creates the result for a new requirement that pins no release of an index, such as a URL or a
   /// version range.
-  public static UpdateCheckResult ofUnpinned() {
-    return ofUnread(Optional.empty(), Optional.empty(), /* isNewPackage= */ false);
+  ///
+  /// @param movesToUrl see [Fact#MOVES_TO_URL]
+  public static UpdateCheckResult ofUnpinned(boolean movesToUrl) {
+    UpdateCheckResult result =
+        ofUnread(Optional.empty(), Optional.empty(), /* isNewPackage= */ false);
+    return movesToUrl
+        ? result.with(Observation.of(Set.of(Fact.WAS_NOT_READ, Fact.MOVES_TO_URL)))
+        : result;
+  }
+
+  public boolean movesToUrl() {
+    return release.stream().anyMatch(aspect -> aspect.has(Fact.MOVES_TO_URL));
   }
 
   /// Returns a copy with one more observation on the release as a whole.

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Background information on a dependency update, for the report. It does not affect whether the
-/// update passes.
+/// Background information on a dependency update, for the report.
 ///
 /// @param isNewPackage true if the project did not depend on the package before
 /// @param size the size of the diff; empty if the previous release has no wheel or sdist to compare
@@ -17,7 +16,6 @@ import java.util.stream.Stream;
 /// @param previousCommit the previous release's commit, if it was found in the update's repository
 /// @param diffs for each file that makes the update fail, the diff between the new release (left)
 ///   and the previous release (right), keyed by the finding's path
-/// @param equalPaths for each such file whose content the commit has elsewhere, that other path
 /// @param unreadSubmodule the error, if a Git submodule could not be fetched
 public record UpdateDescription(
     boolean isNewPackage,
@@ -25,7 +23,6 @@ public record UpdateDescription(
     List<UpdateRemark> remarks,
     Optional<String> previousCommit,
     Map<String, List<ArchiveDifference>> diffs,
-    Map<String, String> equalPaths,
     Optional<GitRepositoryCheckResult.RepositoryProblem> unreadSubmodule) {
 
   /// The number of files and lines that an update adds, changes or removes, ignoring `.dist-info`.
@@ -37,13 +34,7 @@ public record UpdateDescription(
   /// Describes an update whose files could not be read.
   public static UpdateDescription ofUnread(boolean isNewPackage) {
     return new UpdateDescription(
-        isNewPackage,
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        Map.of(),
-        Map.of(),
-        Optional.empty());
+        isNewPackage, Optional.empty(), List.of(), Optional.empty(), Map.of(), Optional.empty());
   }
 
   UpdateDescription with(UpdateRemark remark) {
@@ -53,7 +44,6 @@ public record UpdateDescription(
         Stream.concat(remarks.stream(), Stream.of(remark)).distinct().toList(),
         previousCommit,
         diffs,
-        equalPaths,
         unreadSubmodule);
   }
 
@@ -62,8 +52,6 @@ public record UpdateDescription(
   UpdateDescription merge(UpdateDescription other) {
     Map<String, List<ArchiveDifference>> allDiffs = new HashMap<>(other.diffs);
     allDiffs.putAll(diffs);
-    Map<String, String> allEqualPaths = new HashMap<>(other.equalPaths);
-    allEqualPaths.putAll(equalPaths);
     return new UpdateDescription(
         isNewPackage,
         Stream.concat(size.stream(), other.size.stream())
@@ -81,7 +69,6 @@ public record UpdateDescription(
             .toList(),
         previousCommit.or(other::previousCommit),
         allDiffs,
-        allEqualPaths,
         unreadSubmodule.or(other::unreadSubmodule));
   }
 }

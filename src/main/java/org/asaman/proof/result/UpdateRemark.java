@@ -1,10 +1,13 @@
 package org.asaman.proof.result;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ProblemFormatter;
 
 /// A fact about a dependency update that is shown to the reviewer, such as a new publisher. A
-/// remark never makes the update fail.
+/// remark alone never makes the update fail.
 ///
 /// @param subject the text that replaces `%s` in the message of `kind`, such as a path. It comes
 ///   from the package and is untrusted
@@ -36,10 +39,29 @@ public record UpdateRemark(Kind kind, String subject) {
       this.template = template;
     }
 
+    /// Whether the release can do something that the old one could not.
+    public boolean isFirstUse() {
+      return this == FIRST_NETWORK_USE
+          || this == FIRST_PROCESS_USE
+          || this == FIRST_NATIVE_LIBRARY_USE;
+    }
+
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
+  }
+
+  /// Returns a remark such as `released 5 hours ago`.
+  public static UpdateRemark ofAge(Instant uploadTime) {
+    Duration age = Duration.between(uploadTime, Instant.now());
+    return new UpdateRemark(
+        Kind.RECENT,
+        age.toHours() < 1
+            ? "less than an hour"
+            : age.toDays() < 2
+                ? ProblemFormatter.pluralize(age.toHours(), "hour")
+                : ProblemFormatter.pluralize(age.toDays(), "day"));
   }
 
   public String describe() {

@@ -76,6 +76,13 @@ public record VerificationFinding(
     return withTypeAndCategory(type, FindingCategory.INERT);
   }
 
+  /// Returns the details of the finding that a young release must wait.
+  public Optional<VerificationFindingDetail.Wait> findWait() {
+    return messageDetail
+        .filter(VerificationFindingDetail.Wait.class::isInstance)
+        .map(VerificationFindingDetail.Wait.class::cast);
+  }
+
   public boolean isMinor() {
     return category == FindingCategory.INERT;
   }

@@ -1,8 +1,13 @@
 package org.asaman.proof.result;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.formats.problem.CodedReason;
+import org.asaman.formats.requirements.Version;
 
 /// Text to quote in the message of a verification finding, such as a line that was added to a file.
 /// The text may come from a malicious package.
@@ -50,6 +55,25 @@ public sealed interface VerificationFindingDetail {
       List<String> functions,
       String change)
       implements VerificationFindingDetail {}
+
+  /// Why a young release must wait, and for how long.
+  ///
+  /// @param obstacle says why asaman cannot vouch for the release, such as `demo/cli.py now starts
+  ///   a process`
+  /// @param lock the file that pins the release
+  /// @param older the newest earlier version that is old enough, if there is one
+  record Wait(
+      Instant uploadTime, Duration cooldown, String obstacle, Path lock, Optional<Version> older)
+      implements VerificationFindingDetail {
+    @Override
+    public String text() {
+      return "is younger than " + ProjectCooldown.format(cooldown) + ", and " + obstacle;
+    }
+
+    public Instant end() {
+      return uploadTime.plus(cooldown);
+    }
+  }
 
   /// A line of a Python module.
   ///

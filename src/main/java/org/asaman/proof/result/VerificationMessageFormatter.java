@@ -167,7 +167,12 @@ public final class VerificationMessageFormatter {
       case GENERATED_FILE ->
           "does not match what a build generates from " + finding.detailText().orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
-      case NOT_IN_COMMIT -> "is not in the commit" + formatStartupSuffix(finding.executionRisk());
+      case NOT_IN_COMMIT ->
+          finding
+                  .detailText(VerificationFindingDetail.RelatedFilePath.class)
+                  .map("is in the commit only as "::concat)
+                  .orElse("is not in the commit")
+              + formatStartupSuffix(finding.executionRisk());
       case CHANGED_SINCE_COMMIT -> describeChangedFile(finding, "the commit");
       case CHANGED_SINCE_ACCEPTED -> describeChangedFile(finding, "the accepted file");
       case NEW_IN_UPDATE, UNNAMED -> finding.detailText().orElse("");

@@ -1,5 +1,6 @@
 package org.asaman.proof.service;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.input.IndexChange;
 import org.asaman.proof.input.InstallableWheelFinder;
@@ -60,7 +62,7 @@ record LockedUpdatesCheck(
       }
     }
     for (Map.Entry<PackageIndexClient, List<DependencyToVerify>> group : byIndex.entrySet()) {
-      for (CheckedRelease release : checkAt(group.getKey(), group.getValue())) {
+      for (CheckedRelease release : checkAt(group.getKey(), group.getValue(), finder)) {
         releases.add(
             Objects.requireNonNull(indexes.get(release.dependency()))
                 .change()
@@ -95,7 +97,10 @@ record LockedUpdatesCheck(
   }
 
   private List<CheckedRelease> checkAt(
-      PackageIndexClient index, List<DependencyToVerify> dependencies) throws InterruptedException {
+      PackageIndexClient index,
+      List<DependencyToVerify> dependencies,
+      ReleaseIndexFinder indexFinder)
+      throws InterruptedException {
     DiskCacheStore store = updateCheck.buildService().store();
     InstallableWheelFinder finder =
         new InstallableWheelFinder(
@@ -107,11 +112,27 @@ record LockedUpdatesCheck(
     return new PublishedUpdateCheck(
             new UpdateFileSelector(finder, python, targets.resolvedInputs()),
             changes(),
+            dependency -> findNewPin(dependency, indexFinder),
             new WheelToSdistQuickCheck(
                 new PublishedDistributionFetcher(store, index), options.asamanVersion()),
             updateCheck.start(index),
             updateCheck.listener())
         .run(dependencies);
+  }
+
+  /// Returns empty for a release that a member of the workspace had before.
+  private Optional<PackageHistory.NewPin> findNewPin(
+      DependencyToVerify dependency, ReleaseIndexFinder indexFinder) {
+    return dependency
+        .listedAt()
+        .filter(_ ->
+            DependencyToVerify.listPins(changes().underOtherRules())
+                .noneMatch(old ->
+                    old.release().equals(dependency.release())
+                        && old.hashes().containsAll(dependency.hashes())))
+        .map(place ->
+            PackageHistory.NewPin.of(
+                Path.of(place.file()), dependency, options.policy().config(), indexFinder));
   }
 
   private static CheckedRelease addIndexChange(CheckedRelease release, IndexChange change) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.OtherFiles;
 import org.asaman.proof.check.update.ReleaseArchives;
@@ -39,6 +41,7 @@ import org.asaman.proof.result.gate.FileTable;
 record PublishedUpdateCheck(
     UpdateFileSelector selector,
     ProjectDifference changes,
+    Function<DependencyToVerify, Optional<PackageHistory.NewPin>> newPins,
     WheelToSdistQuickCheck quickCheck,
     UpdateCheck updateCheck,
     ProgressListener listener) {
@@ -180,7 +183,8 @@ record PublishedUpdateCheck(
       Predicate<WheelToVerify> isReadable) {
     InstallableWheelFinder finder = selector.finder();
     Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
-    PublishedUpdateFactory factory = new PublishedUpdateFactory(finder, dependency, replaced);
+    PublishedUpdateFactory factory =
+        new PublishedUpdateFactory(finder, dependency, replaced, newPins.apply(dependency));
     OtherFiles otherFiles =
         new OtherFiles(
             files.sdistUse(),

@@ -26,7 +26,8 @@ import org.asaman.proof.result.DependencyToVerify;
 record PublishedUpdateFactory(
     InstallableWheelFinder finder,
     DependencyToVerify dependency,
-    Optional<DependencyToVerify> replaced) {
+    Optional<DependencyToVerify> replaced,
+    Optional<PackageHistory.NewPin> newPin) {
 
   PackageUpdate ofWheel(WheelToVerify.Published wheel, PackageUpdate.OtherFiles otherFiles) {
     return new PackageUpdate(
@@ -36,8 +37,9 @@ record PublishedUpdateFactory(
         fetcher().findSdistOrWheel(wheel),
         dependency.hashes(),
         PackageHistory.withoutComments(
-            replaced.map(
-                old -> toReplaced(old, Optional.of(wheel).filter(finder::isForOtherPlatform)))),
+                replaced.map(
+                    old -> toReplaced(old, Optional.of(wheel).filter(finder::isForOtherPlatform))))
+            .withNewPin(newPin),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,
         otherFiles);
@@ -67,7 +69,8 @@ record PublishedUpdateFactory(
             Optional.empty(),
             /* writesComment= */ false,
             trustsOldSdist,
-            /* reachedHosts= */ Optional.empty()),
+            /* reachedHosts= */ Optional.empty(),
+            newPin),
         UpdateBuild.NONE,
         HiddenRequirementFinder.NONE,
         otherFiles);

@@ -17,6 +17,7 @@ import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -199,7 +200,8 @@ final class PublishedWheelVerificationRunner {
   }
 
   private boolean checksUpdates() {
-    return options.policy().checksUpdates() && targets.difference().isPresent();
+    return options.policy().config().isEnabled(BooleanVerificationSetting.CHECK_UPDATES)
+        && targets.difference().isPresent();
   }
 
   /// Runs the update check, and attaches its result to the `results` of each updated release. The

@@ -9,6 +9,7 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.formats.config.ProjectConfig;
@@ -27,6 +28,7 @@ public record UpdateCheckRunner(
     WheelBuildService buildService,
     PackageIndexClient index,
     Supplier<List<PublishedWheelRebuilder>> builders,
+    BuildRequest request,
     ProjectConfig config,
     VerificationConfig verifyConfig,
     ProgressListener listener) {
@@ -56,6 +58,10 @@ public record UpdateCheckRunner(
                     listener,
                     GitRetryPolicy.FAIL_FAST)),
             builders,
+            new Lazy<>(() ->
+                buildService
+                    .newPlanner(request, _ -> {})
+                    .findVerificationPythons(request.withPythons(List.of()))),
             config,
             verifyConfig.repository()));
   }

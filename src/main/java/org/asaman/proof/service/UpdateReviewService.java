@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -97,7 +98,7 @@ public final class UpdateReviewService {
         results.add(
             resolver.isInvalid(result)
                 ? result
-                : result.withUpdate(UpdateCheckResult.ofUnpinned()));
+                : result.withUpdate(UpdateCheckResult.ofUnpinned(resolver.movesToUrl(result))));
       }
       VerificationScope scope =
           describeScope(targets, session.python(), releases)
@@ -120,6 +121,10 @@ public final class UpdateReviewService {
                     .findReplacedDependency(dependency)
                     .map(old -> List.of(old.release(), Set.copyOf(old.hashes()))),
                 options.policy().config().repository(),
+                dependency
+                    .listedAt()
+                    .map(place ->
+                        ProjectCooldown.read(Path.of(place.file()), options.policy().config())),
                 session.python().version(),
                 targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name()),
                 targets.resolvedInputs().otherPlatformReleases().contains(dependency.release()));
@@ -148,6 +153,7 @@ public final class UpdateReviewService {
             buildService,
             session.index(),
             /* builders= */ List::of,
+            options.buildRequest(),
             session.config(),
             options.policy().config(),
             listener);

@@ -183,6 +183,7 @@ public record WheelVerificationService(
         buildService,
         session.index(),
         () -> options.mayBuild() ? session.rebuilders() : List.of(),
+        options.buildRequest(),
         session.config(),
         options.policy().config(),
         listener);

@@ -24,9 +24,7 @@ import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.InstallerBuildSettings;
-import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
@@ -53,7 +51,7 @@ import org.asaman.sync.read.WheelFile;
 ///
 /// A quarantined project always fails. [VerificationPolicy#stopsWithdrawnPin] decides on a release
 /// that the index lacks, and on a yanked build dependency, as nobody reviews the build lock. A
-/// yanked release only causes a warning, because pip and uv also install a pinned one.
+/// yanked release only causes a warning here, as the check of updates stops a new pin of one.
 public final class WithdrawnReleaseCheck {
   private final SyncPlan plan;
   private final Path lockFile;
@@ -63,6 +61,7 @@ public final class WithdrawnReleaseCheck {
   private final ProgressListener listener;
   private final Set<DistributionFile> unlistedFiles = new HashSet<>();
   private final Set<Release> unlistedTools = new HashSet<>();
+  private final List<WheelVerificationResult> yankedTools = new ArrayList<>();
   private final List<WheelVerificationResult> errors = new CopyOnWriteArrayList<>();
 
   /// True once a request has failed. The check then stops, to avoid one timeout for each package.
@@ -83,10 +82,12 @@ public final class WithdrawnReleaseCheck {
   /// @param unlistedFiles the locked sdists and published wheels that must fail because the index
   ///   lacks them
   /// @param unlistedTools the build dependencies of which the index has no pinned file
+  /// @param yankedTools a stop for each new pin of a yanked build dependency
   /// @param errors what nobody can accept, such as a quarantined project or a failed request
   public record Result(
       Set<DistributionFile> unlistedFiles,
       Set<Release> unlistedTools,
+      List<WheelVerificationResult> yankedTools,
       List<WheelVerificationResult> errors) {
     /// Returns a stop for each build dependency of the wheel that the index lacks. It may have been
     /// deleted, or somebody may have made it up and added it to the build lock.
@@ -100,17 +101,10 @@ public final class WithdrawnReleaseCheck {
 
     private static WheelVerificationResult toStop(Pin pin) {
       Release tool = pin.release();
-      Stream<String> hashes =
-          pin.files().stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
       String purpose = "to lock a version that the index has, run";
-      return WheelVerificationResult.ofFault(
-          pin.planned()
-              .wheel()
-              .map(WheelFile::id)
-              .orElseGet(() -> DistributionFileId.of(pin.planned().lockedRelease())),
-          Fact.IS_WITHDRAWN,
-          new AcceptedFinding.Cause(
-              "unlisted-build-dependency", tool.toString(), BuiltWheelCheck.hash(hashes)),
+      return WithdrawnReleaseCheck.toStop(
+          pin,
+          "unlisted-build-dependency",
           Message.of("the index does not list the locked build dependency " + tool.displayName())
               .withDetail("it may have been deleted, or made up to alter this wheel")
               .withHints(Hint.command(purpose, "asaman", "sync", "--upgrade", tool.name())));
@@ -136,7 +130,8 @@ public final class WithdrawnReleaseCheck {
     check(
         wheels.stream().flatMap(WithdrawnReleaseCheck::buildDependencyPins).toList(),
         indexes.toolIndex());
-    return new Result(unlistedFiles, unlistedTools, errors);
+    return new Result(
+        unlistedFiles, unlistedTools, yankedTools.stream().distinct().toList(), errors);
   }
 
   private static Stream<Pin> dependencyPin(PlannedWheel planned) {
@@ -293,46 +288,55 @@ public final class WithdrawnReleaseCheck {
       return;
     }
     LockedPackage entry = pin.builtEntry().get();
-    if (isRequiredExactly(pin, entry) || !policy.stopsWithdrawnPin(isNew.test(pin))) {
+    if (isChosenByUser(pin, entry) || !policy.stopsWithdrawnPin(isNew.test(pin))) {
       listener.warn(yanked.asPinIn(lockFile));
       return;
     }
-    PackageSettingsFile settings = pin.planned().target().input().config().settingsFile();
-    Hint trustHint =
-        settings.packageHint(
-            "if you trust this version",
-            entry.release().name().value(),
-            "extra-build-requires",
-            List.of(pin.release().toString()));
-    errors.add(
-        WheelVerificationResult.ofSyncOutputMismatch(
-            DistributionFileId.ofName(DisplayTextSanitizer.escape(lockFile.toString())),
+    yankedTools.add(
+        toStop(
+            pin,
+            "yanked-build-dependency",
             Message.of(
                     "the index has yanked the locked build dependency "
                         + pin.release().displayName())
                 .withDetails(yanked.details())
                 .withDetail(
                     "it builds " + entry.release().displayName() + ", and can alter that wheel")
-                .withHints(yanked.upgradeHint(), trustHint)));
+                .withHints(yanked.upgradeHint())));
   }
 
-  /// Returns true if the sdist's build requirements or the user's own files pin exactly this
-  /// version of the build dependency. Ignores `dynamic-requires` in the build lock, because anyone
-  /// who edits that file could add a pin there.
-  private boolean isRequiredExactly(Pin pin, LockedPackage entry) {
+  private static WheelVerificationResult toStop(Pin pin, String cause, Message message) {
+    Stream<String> hashes =
+        pin.files().stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
+    return WheelVerificationResult.ofFault(
+        pin.planned()
+            .wheel()
+            .map(WheelFile::id)
+            .orElseGet(() -> DistributionFileId.of(pin.planned().lockedRelease())),
+        Fact.IS_WITHDRAWN,
+        new AcceptedFinding.Cause(cause, pin.release().toString(), BuiltWheelCheck.hash(hashes)),
+        message);
+  }
+
+  /// Returns true if the user's own files pin exactly this version of the build dependency. A pin
+  /// in the sdist or the build lock does not count, because nobody has reviewed it.
+  private boolean isChosenByUser(Pin pin, LockedPackage entry) {
     Release release = pin.release();
     SyncTarget target = pin.planned().target();
-    Map<String, String> markers = target.markers();
     Stream<Requirement> requirements =
         Stream.concat(
-            entry.requires().stream()
-                .flatMap(text -> Requirement.tryParse(text).stream())
-                .filter(requirement -> requirement.isKnownToApply(markers, Set.of())),
+            target
+                .input()
+                .config()
+                .forPackage(entry.release().name(), entry.release().version())
+                .extraBuildRequires()
+                .stream()
+                .flatMap(text -> Requirement.tryParse(text).stream()),
             target
                 .input()
                 .installer()
                 .forPackage(entry.release().name())
-                .constraints(markers)
+                .constraints(target.markers())
                 .stream()
                 .map(InstallerBuildSettings.Constraint::requirement));
     return plan.wheels().stream().anyMatch(planned -> planned.lockedRelease().equals(release))

@@ -60,9 +60,7 @@ final class PendingWorkFinder {
           Kind.VERIFIED_FILE,
           request.verifiedFile(),
           "lists releases that `--check-all` has stopped:",
-          BacklogCheck.listStopped(plan, project.listed().checkComments()).stream()
-              .map(Release::displayName)
-              .toList());
+          BacklogCheck.listStopped(plan).stream().map(Release::displayName).toList());
     }
     checkEnvironment(environment);
     return List.copyOf(work);

@@ -20,7 +20,6 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
@@ -166,8 +165,8 @@ public record SyncRequest(
     return sources.hasWheelhouse() && startsProject() && !layout.rootSettings().hasAutoBuildTag();
   }
 
-  /// Returns true if this sync adds `check-updates = true` to the settings. Only a project's first
-  /// sync does, so that syncs of an existing project do not suddenly start to fail.
+  /// Returns true if this sync adds `check-updates = true` to the settings, as a project's first
+  /// sync does. That extends the check of updates to `asaman verify --since`.
   boolean addsUpdateCheck() {
     return startsProject() && layout.rootSettings().verify().omitsUpdateCheck();
   }
@@ -219,11 +218,10 @@ public record SyncRequest(
     return layout.rootSettings().orDefaultIfFileMissing().settingsFile();
   }
 
-  /// Whether the project's settings have `check-updates`, so that its syncs save each update's
-  /// result as a `# checked:` or `# unchecked:` comment in `verified-*.txt`. The command-line
-  /// option `--check-updates` has no effect on this.
+  /// Whether the project's syncs save each update's result as a `# checked:` or `# unchecked:`
+  /// comment in `verified-*.txt`. The command-line option `--check-updates` has no effect on this.
   public boolean writesCheckComments() {
-    return layout.rootSettings().verify().isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
+    return layout.rootSettings().verify().checksUpdates();
   }
 
   /// Whether the environment refuses other installers' wheels. `guard = false` turns that off.

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -37,41 +36,38 @@ public final class BacklogCheck {
   /// Finds the backlog.
   ///
   /// @param comments the check comments in the verified file
-  /// @param filter selects the releases to check
   public BacklogCheck(
-      ProjectUpdateCheck check,
-      VerificationPolicy policy,
-      Map<Release, CheckComment> comments,
-      Predicate<Release> filter) {
+      ProjectUpdateCheck check, VerificationPolicy policy, Map<Release, CheckComment> comments) {
     this.check = check;
     this.policy = policy;
     this.comments = new HashMap<>(comments);
     this.baseline = UpdateBaseline.ofWorkingTree(check.plan(), check.engine().store());
     this.backlog = UpdateBaseline.groupByRelease(check.plan());
-    backlog.keySet().removeIf(filter.negate());
     comments.values().stream()
         .filter(CheckComment::hasResult)
         .map(CheckComment::release)
         .forEach(backlog::remove);
   }
 
-  /// Returns the releases of the backlog that an earlier run has stopped in this clone.
-  public static List<Release> listStopped(SyncPlan plan, Map<Release, CheckComment> comments) {
-    StoppedUpdates stops = new StoppedUpdates(plan.project());
+  /// Returns the locked releases whose check comment says that `--check-all` has stopped them.
+  public static List<Release> listStopped(SyncPlan plan) {
     return plan.wheels().stream()
         .flatMap(planned -> planned.expectedRelease().stream())
         .map(Release::withoutLocal)
         .distinct()
-        .filter(
-            release -> plan.request().writesCheckComments() && plan.project().listed().has(release))
-        .filter(release -> !comments.containsKey(release) || comments.get(release).isOnlyTrusted())
-        .filter(stops::contains)
+        .filter(release ->
+            plan.request().writesCheckComments()
+                && plan.project()
+                    .listed()
+                    .findCheckComment(release)
+                    .filter(CheckComment::isStopped)
+                    .isPresent())
         .toList();
   }
 
-  /// Checks the backlog. A release that the gate does not let pass keeps its old comment.
+  /// Checks the backlog. A release whose check ends in an error keeps its old comment.
   ///
-  /// @param saver receives all check comments of the project each time that a release has passed
+  /// @param saver receives all check comments of the project each time that one has changed
   public void run(Consumer<Map<Release, CheckComment>> saver) throws InterruptedException {
     if (backlog.isEmpty()) {
       check.planner().listener().note("no release is left to compare with its commit");
@@ -99,7 +95,9 @@ public final class BacklogCheck {
           release, new CheckCommentFactory(check, baseline).ofResult(wheelsOf(release), result));
       saver.accept(Map.copyOf(comments));
     } else if (ofWheels.stream().anyMatch(WheelVerificationVerdict::isStopped)) {
-      new StoppedUpdates(check.plan().project()).add(release);
+      comments.put(
+          release, CheckComment.ofStop(release, Optional.ofNullable(comments.get(release))));
+      saver.accept(Map.copyOf(comments));
     }
     verdicts.put(release, ofWheels);
     if (verdicts.size() % RELEASES_PER_PROGRESS_LINE == 0) {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
@@ -107,11 +108,17 @@ public record CheckCommentVerifier(
       // Accept a `first-sync` comment if the base revision was never synced. One pull request can
       // contain both the project's first sync and an update of its lock file.
       return base.isEmpty()
-          && wheels.stream().allMatch(check.files()::isOld)
+          && wheels.stream()
+              .allMatch(planned ->
+                  check
+                      .files()
+                      .isOld(
+                          planned,
+                          ProjectCooldown.read(check.plan().request().input(), check.settings())))
           && comment.get().equals(comments().ofFirstSync(wheels));
     }
     // Accept a release without a comment if the base revision has no comments either, as in a
-    // project whose settings lack `check-updates`.
+    // project that was last synced without the check.
     return base.stream().allMatch(revision -> revision.listed().checkComments().isEmpty())
         && (!expected.isPending() || !check.plan().request().writesCheckComments());
   }

@@ -2,6 +2,7 @@ package org.asaman.sync.update;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -9,17 +10,26 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.ListedRelease;
 
 /// Finds out whether a project has ever reached a code host. If it has not, as on a closed network,
 /// a sync may postpone the check of an update while that host is down.
 final class CheckPostponement {
-  private final StoppedUpdates earlierStops;
+  private final Predicate<Release> wasStopped;
   private final Supplier<Set<String>> reachedHosts;
 
   CheckPostponement(ReleaseHistory history) {
     SyncProject project = history.project();
-    this.earlierStops = new StoppedUpdates(project);
+    StoppedUpdates earlierStops = new StoppedUpdates(project);
+    this.wasStopped =
+        release ->
+            earlierStops.contains(release)
+                || project
+                    .listed()
+                    .findCheckComment(release)
+                    .filter(CheckComment::isStopped)
+                    .isPresent();
     // Read the committed files too, so that deleting a verified file does not reset the answer.
     this.reachedHosts =
         new Lazy<>(() ->
@@ -37,6 +47,6 @@ final class CheckPostponement {
   /// Returns the hosts in which a check comment names a commit. Returns empty if an earlier sync
   /// has stopped `release`, whose check must then not be postponed.
   Optional<Set<String>> findReachedHosts(Release release) {
-    return earlierStops.contains(release) ? Optional.empty() : Optional.of(reachedHosts.get());
+    return wasStopped.test(release) ? Optional.empty() : Optional.of(reachedHosts.get());
   }
 }

@@ -27,15 +27,17 @@ final class IndexChangeFinder {
     this.environment = environment;
   }
 
-  Optional<IndexChange> find(PlannedWheel planned, Replaced old) {
+  static DependencyToVerify toDependency(PlannedWheel planned) {
     RequirementLine line = planned.line();
-    DependencyToVerify update =
-        new DependencyToVerify(
-            planned.lockedRelease(),
-            planned.lockedFile().hashes(),
-            line.files(),
-            Optional.of(line.origin()),
-            line.index());
+    return new DependencyToVerify(
+        planned.lockedRelease(),
+        planned.lockedFile().hashes(),
+        line.files(),
+        Optional.of(line.origin()),
+        line.index());
+  }
+
+  Optional<IndexChange> find(PlannedWheel planned, Replaced old) {
     // Only a commit still says which indexes the project used for the old release.
     Optional<SyncRevision> revision = history.findPinning(old);
     Optional<DependencyToVerify> pin =
@@ -58,7 +60,7 @@ final class IndexChangeFinder {
             index,
             new ReleaseIndexFinder.IndexHistory(earlierIndexes, List.of(), /* hasChanged= */ false),
             environment)
-        .find(update, Optional.of(replaced))
+        .find(toDependency(planned), Optional.of(replaced))
         .change();
   }
 }

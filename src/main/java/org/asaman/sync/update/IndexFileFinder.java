@@ -9,6 +9,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
@@ -69,14 +70,18 @@ final class IndexFileFinder {
   }
 
   /// Returns true if the index lists the locked sdist or published wheel, and it was not uploaded
-  /// in the last two weeks.
-  boolean isOld(PlannedWheel planned) {
+  /// in the last two weeks, or within the cooldown.
+  boolean isOld(PlannedWheel planned, ProjectCooldown cooldown) {
     // Without an existing build lock, this run has just taken the file's upload time from the
     // index, so no lookup is needed.
     Optional<DistributionFile> file =
         project.committedLock().isEmpty()
             ? Optional.of(planned.lockedFile())
             : findOnIndex(planned);
-    return file.filter(found -> !PackageUpdate.isRecent(found, Instant.now())).isPresent();
+    Instant cutoff = Instant.now().minus(cooldown.periodOf(planned.lockedRelease().name()));
+    return file.filter(found ->
+            !PackageUpdate.isRecent(found, Instant.now())
+                && found.uploadTime().filter(cutoff::isBefore).isEmpty())
+        .isPresent();
   }
 }

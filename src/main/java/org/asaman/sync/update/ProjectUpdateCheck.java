@@ -20,6 +20,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DirectDependencies;
 import org.asaman.formats.config.VerificationConfig;
@@ -32,6 +33,7 @@ import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.PackageUpdate.WheelOrigin;
 import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.input.IndexChange;
+import org.asaman.proof.input.ReleaseIndexFinder;
 import org.asaman.proof.input.SdistUse;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.service.UpdateCheckRunner;
@@ -80,17 +82,19 @@ public record ProjectUpdateCheck(
   }
 
   /// Returns a `first-sync` comment for each release that needs no update check: it was already
-  /// locked at the project's first sync, and was not uploaded in the last two weeks.
+  /// locked at the project's first sync, and is older than two weeks and than the cooldown.
   Map<Release, CheckComment> findTrusted(
       Map<Release, List<PlannedWheel>> releases, UpdateBaseline baseline)
       throws InterruptedException {
+    ProjectCooldown cooldown = ProjectCooldown.read(plan.request().input(), settings);
     return ParallelTasks.mapIo(
             releases.values().stream()
                 .filter(wheels -> wheels.stream().allMatch(baseline::isFirstSync))
                 .toList(),
             wheels ->
                 Optional.of(wheels)
-                    .filter(_ -> wheels.stream().allMatch(files::isOld))
+                    .filter(
+                        _ -> wheels.stream().allMatch(planned -> files.isOld(planned, cooldown)))
                     .map(new CheckCommentFactory(this, baseline)::ofFirstSync))
         .stream()
         .flatMap(Optional::stream)
@@ -137,7 +141,13 @@ public record ProjectUpdateCheck(
       if (seenWheels.add(wheel.digest())) {
         Release release = planned.publicRelease();
         DistributionFile source = files.findSource(planned);
-        PackageHistory history = histories.apply(release);
+        PackageHistory history =
+            histories
+                .apply(release)
+                .withNewPin(
+                    Optional.of(planned)
+                        .filter(Predicate.not(baseline::has))
+                        .map(this::describeNewPin));
         history
             .replaced()
             .flatMap(old -> indexChanges.find(planned, old))
@@ -165,6 +175,7 @@ public record ProjectUpdateCheck(
                   index,
                   Lazy.ofInterruptible(
                       () -> mayBuild ? openSession(openSessions).rebuilders() : List.of()),
+                  plan.request().build(),
                   project.targets().getFirst().input().config(),
                   settings,
                   planner.listener())
@@ -179,6 +190,15 @@ public record ProjectUpdateCheck(
     } finally {
       openSessions.forEach(WheelBuildService.RebuildSession::close);
     }
+  }
+
+  private PackageHistory.NewPin describeNewPin(PlannedWheel planned) {
+    return PackageHistory.NewPin.of(
+        plan.request().input(),
+        IndexChangeFinder.toDependency(planned),
+        settings,
+        new ReleaseIndexFinder(
+            files.index(), ReleaseIndexFinder.IndexHistory.NONE, engine.environment()));
   }
 
   /// Creates the finder of newly locked packages that neither the project nor any installed wheel

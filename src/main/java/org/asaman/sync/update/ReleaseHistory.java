@@ -172,6 +172,7 @@ record ReleaseHistory(
         switch (comment.status()) {
           case COMPARED -> RepositoryEvidence.COMPARED;
           case NEW_REPOSITORY -> RepositoryEvidence.UNCONFIRMED;
+          case REPOSITORY_NOT_FOUND -> RepositoryEvidence.NOT_FOUND;
           case UNRECORDED, UNREADABLE -> RepositoryEvidence.NONE;
           default -> RepositoryEvidence.IN_COMMENT;
         });

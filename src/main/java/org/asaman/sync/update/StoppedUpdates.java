@@ -13,8 +13,7 @@ import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 
 /// Remembers the updates that failed the update check in this git clone. Otherwise the next sync
-/// could postpone the check of one while its code host is down, or trust one that `--check-all` has
-/// stopped.
+/// could postpone the check of one while its code host is down.
 ///
 /// A stopped sync must not change the project's files, so each release gets an empty marker file
 /// under `.git`. Outside a git repository, nothing is remembered.

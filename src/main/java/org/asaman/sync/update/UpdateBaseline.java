@@ -245,6 +245,14 @@ public final class UpdateBaseline {
             && (isListed || old.comment().scope() == CheckComment.Scope.SDIST);
   }
 
+  /// Returns true if the project has this wheel or its sdist, whether or not it has been checked.
+  boolean has(PlannedWheel planned) {
+    return list(planned.publicRelease().name()).stream()
+        .filter(old -> old.release().equals(planned.publicRelease()))
+        .anyMatch(
+            old -> old.wheels().contains(planned.chosenWheel().hash()) || covers(old, planned));
+  }
+
   boolean isKnown(PlannedWheel planned) {
     return findComment(planned).isPresent();
   }

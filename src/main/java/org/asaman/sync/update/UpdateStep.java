@@ -1,6 +1,5 @@
 package org.asaman.sync.update;
 
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,17 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
-import org.asaman.engine.host.files.UnixFileOwnership;
+import java.util.stream.Stream;
 import org.asaman.engine.service.WheelBuildService;
-import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.result.UpdateCheckResult;
@@ -43,10 +38,13 @@ public final class UpdateStep {
 
   private final WheelBuildService engine;
   private final SyncLog log;
+  private final boolean checksAll;
   private final Map<Release, CheckComment> checkComments = new HashMap<>();
   private int trustedCount;
 
-  public UpdateStep(WheelBuildService engine, SyncLog log) {
+  /// @param checksAll whether [BacklogCheck] will run too
+  public UpdateStep(WheelBuildService engine, SyncLog log, boolean checksAll) {
+    this.checksAll = checksAll;
     this.engine = engine;
     this.log = log;
   }
@@ -59,6 +57,17 @@ public final class UpdateStep {
 
   /// Checks the updates of a plan that has all its wheels, and returns their verdicts.
   public VerificationRunResult run(SyncPlan plan) throws InterruptedException {
+    VerificationRunResult releases = checkReleases(plan);
+    VerificationRunResult others = DirectReferenceCheck.run(plan, engine.store());
+    return new VerificationRunResult(
+        Stream.of(releases, others).flatMap(run -> run.evaluatedWheels().stream()).toList(),
+        VerificationScope.NONE.withChanges(
+            Stream.of(releases, others)
+                .flatMap(run -> run.coverage().changes().stream())
+                .toList()));
+  }
+
+  private VerificationRunResult checkReleases(SyncPlan plan) throws InterruptedException {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     checkComments.clear();
@@ -67,16 +76,9 @@ public final class UpdateStep {
       reportPending(request);
       return NOTHING_CHECKED;
     }
-    // Read the settings again, as a first sync has just written `check-updates`.
-    Path settingsPath = ProjectDependencyFiles.settingsLookupPath(request.input());
-    VerificationConfig settings = UnixFileOwnership.readConfigBeside(settingsPath).verify();
-    boolean isEnabled = settings.isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
+    VerificationConfig settings = request.layout().rootSettings().verify();
+    boolean isEnabled = settings.checksUpdates();
     Map<Release, List<PlannedWheel>> updates = UpdateBaseline.groupByRelease(plan);
-    if (settings.omitsUpdateCheck()
-        && !listed.hashes().isEmpty()
-        && !listed.hashes().keySet().containsAll(updates.keySet())) {
-      suggestCheckOnce(request);
-    }
     if (!isEnabled && listed.checkComments().isEmpty()) {
       return NOTHING_CHECKED;
     }
@@ -89,6 +91,9 @@ public final class UpdateStep {
           .ifPresent(this::addComment);
     }
     updates.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isKnown));
+    if (checksAll) {
+      leaveToBacklog(updates, listed);
+    }
     if (updates.isEmpty()) {
       return NOTHING_CHECKED;
     }
@@ -114,6 +119,20 @@ public final class UpdateStep {
       log.skippedOffline(OnlineCheck.REPOSITORIES);
     }
     return NOTHING_CHECKED;
+  }
+
+  /// Takes out the releases that the verified file already lists. The check of the backlog can
+  /// record their stops, and one of those must not keep it from starting.
+  private void leaveToBacklog(Map<Release, List<PlannedWheel>> updates, VerifiedFileIndex listed) {
+    for (CheckComment comment : listed.checkComments().values()) {
+      List<PlannedWheel> wheels = updates.get(comment.release());
+      if (comment.isPending()
+          && wheels != null
+          && wheels.stream().map(PlannedWheel::chosenWheel).allMatch(listed::has)) {
+        addComment(comment);
+        updates.remove(comment.release());
+      }
+    }
   }
 
   private void reportPending(SyncRequest request) {
@@ -204,24 +223,6 @@ public final class UpdateStep {
     return new VerificationRunResult(verdicts, scope);
   }
 
-  private void suggestCheckOnce(SyncRequest request) {
-    Digest key =
-        Digest.ofLines("suggested check-updates", PathCanonicalizer.of(request.input()).toString());
-    if (log.isQuiet() || engine.store().findText(key).isPresent()) {
-      return;
-    }
-    engine.store().putValue(key, "shown");
-    log.console()
-        .note(
-            "this sync has not compared your updates with their repositories",
-            request
-                .settingsFile()
-                .verifyHint(
-                    "to stop an update that has code from elsewhere",
-                    BooleanVerificationSetting.CHECK_UPDATES.toString(),
-                    true));
-  }
-
   /// Says how many new releases [#run] has trusted because the project's first lock had them.
   public void reportTrusted(SyncRequest request) {
     if (trustedCount > 0) {
@@ -234,10 +235,7 @@ public final class UpdateStep {
   }
 
   /// Reports the result of [#run], once the gate has let the sync pass.
-  public void report(VerificationRunResult run, SyncPlan plan) {
-    DirectReferenceRows.of(plan, engine.store())
-        .map(SyncChange.Checked::new)
-        .ifPresent(log::report);
+  public void report(VerificationRunResult run) {
     if (!run.evaluatedWheels().isEmpty()) {
       log.report(new SyncChange.Checked(run));
     }

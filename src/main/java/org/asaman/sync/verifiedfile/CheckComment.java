@@ -30,6 +30,9 @@ public record CheckComment(
     UNREACHABLE,
     /// The sync ran offline, or with the check turned off.
     SKIPPED,
+
+    /// `asaman sync --check-all` has stopped the release, which the project already had.
+    STOPPED,
     /// The release was not checked, because it was already locked and more than two weeks old at
     /// the project's first sync.
     FIRST_SYNC,
@@ -65,9 +68,21 @@ public record CheckComment(
         release, status, Optional.empty(), Optional.empty(), sdists, Scope.SDIST, Optional.empty());
   }
 
-  /// Returns true if the update check could not run yet, so that each later sync tries it again.
+  /// Creates the comment that records a stop. It keeps what the release is compared with.
+  public static CheckComment ofStop(Release release, Optional<CheckComment> old) {
+    return of(release, Status.STOPPED, Set.of())
+        .withSource(old.flatMap(CheckComment::repository), Optional.empty())
+        .withPrevious(old.flatMap(CheckComment::previous));
+  }
+
+  public boolean isStopped() {
+    return status == Status.STOPPED;
+  }
+
+  /// Returns true if the release has yet to pass the update check, so that each later sync tries it
+  /// again.
   public boolean isPending() {
-    return status == Status.UNREACHABLE || status == Status.SKIPPED;
+    return status == Status.UNREACHABLE || status == Status.SKIPPED || isStopped();
   }
 
   /// Returns true if the release has had no update check, and only `asaman sync --check-all` runs

@@ -50,6 +50,7 @@ import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.update.DirectReferenceCheck;
 import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 
 /// `asaman verify wheels`: a sync into an empty folder, and a comparison with the project's files.
@@ -121,6 +122,12 @@ public final class ProjectVerifier {
     wheels.add(verifier.results(plan, unchanged::add));
     plans.add(plan);
     addStopsOfSync(new BuiltWheelCheck(engine, planner, plan, indexes.sdistIndex()), pins, trusted);
+    if (options.policy().checksUpdates()) {
+      errors.addAll(
+          DirectReferenceCheck.findMoves(unshared, base.lines()).stream()
+              .filter(move -> options.policy().evaluate(move).fails())
+              .toList());
+    }
     updateVerifier
         .run(plan, trusted)
         .forEach((release, result) -> updates.merge(release, result, UpdateCheckResult::merge));
@@ -144,6 +151,7 @@ public final class ProjectVerifier {
     finished.stream()
         .filter(planned -> options.policy().stopsWithdrawnPin(trusted.mayBeNew(planned)))
         .forEach(planned -> faults.addAll(pins.findUnlistedTools(planned)));
+    faults.addAll(pins.yankedTools());
     // An accepted fault needs no line, as its wheel has a result of its own.
     errors.addAll(
         faults.stream().filter(fault -> options.policy().evaluate(fault).fails()).toList());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests `asaman sync --check-all` and `asaman sync --no-binary`.
 final class BacklogOptionsTest {
   private static final String FOUND = "MARKER = 1";
-  private static final String TRUSTED_DEMO = "# unchecked: demo 1.0 reason=first-sync";
+  private static final String STOPPED_DEMO = "# unchecked: demo 1.0 reason=stopped";
 
   @TempDir Path directory;
   private HostedProjectFixture project;
@@ -90,16 +90,23 @@ final class BacklogOptionsTest {
                 1, project.sync("--check-all"), FOUND, "commit these files", "--accept --reason"))
         .doesNotContain("undo the change");
     String verified = project.read(VERIFIED);
-    assertThat(verified).contains(TRUSTED_DEMO, "# checked: honest 1.0 ");
+    assertThat(verified).contains(STOPPED_DEMO, "# checked: honest 1.0 ");
     assertExitCode(1, project.sync(), FOUND);
+    demo.setHostAnswers(false);
+    assertExitCode(1, project.sync(), "repository unreachable");
+    demo.setHostAnswers(true);
     assertExitCode(1, project.sync("--locked"), "has stopped a locked release");
     assertThat(project.read(VERIFIED)).isEqualTo(verified);
 
     // The release is not its own old release, from which it would inherit the marker.
     project.replace(
         VERIFIED,
-        TRUSTED_DEMO + " (\\S+) (\\S+)",
-        "# checked: demo 1.0 $1 commit=" + upload.commit + " $2 scope=wheels");
+        STOPPED_DEMO + " (\\S+)",
+        "# checked: demo 1.0 $1 commit="
+            + upload.commit
+            + " sdist="
+            + upload.hashes().getFirst().hex()
+            + " scope=wheels");
     assertExitCode(1, project.verifyChange(), FOUND);
     project.write(VERIFIED, verified);
 
@@ -127,7 +134,6 @@ final class BacklogOptionsTest {
     demo.setHostAnswers(true);
     assertExitCode(0, project.sync("--check-all"), "1 passed");
     assertThat(project.read(VERIFIED)).contains("# checked: demo 1.0 ");
-    assertThat(project.read(SETTINGS)).contains("check-updates = true");
     assertExitCode(0, project.verifyChange(), "1 passed");
   }
 

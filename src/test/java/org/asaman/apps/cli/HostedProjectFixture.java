@@ -115,6 +115,10 @@ final class HostedProjectFixture implements AutoCloseable {
     return run(List.of("verify", app.resolve("wheels").toString()), options);
   }
 
+  CliTestRunner.Result review(String... options) {
+    return run(List.of("review", app.toString(), "--since", "HEAD"), options);
+  }
+
   CliTestRunner.Result verifyChange() {
     return verify("--since", "HEAD");
   }

@@ -318,14 +318,17 @@ final class UpdateCheckTest {
   }
 
   @Test
-  void existingProjectGetsOnlyAHint() throws Exception {
+  void checksUpdatesWithoutTheSetting() throws Exception {
     try (UpdatedProjectFixture project = start(NONE, NONE)) {
       project.edit("asaman.toml", "check-updates = true", "");
       project.release("1.1", NONE, Map.of(MODULE, MARKER));
-      assertExitCode(0, project.sync(), "check-updates = true");
-      assertThat(assertExitCode(0, project.sync())).doesNotContain("check-updates");
-      assertExitCode(0, project.verify());
-      assertExitCode(1, project.verify("--check-updates"), "MARKER = 1");
+      assertExitCode(1, project.sync(), STOPPED, "MARKER = 1");
+      project.configure(
+          "[verify]\ncheck-updates = false\nrepositories = { demo = '../upstream' }\n");
+      assertExitCode(0, project.sync());
+      assertExitCode(0, project.verify(), "check-updates turned off");
+      project.edit("asaman.toml", "check-updates = false", "");
+      assertExitCode(1, project.verify(), "MARKER = 1");
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.source.git.GitTestCommands;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
@@ -142,7 +143,8 @@ final class UpdatedProjectFixture implements AutoCloseable {
                 .run()
                 .exitCode())
         .isZero();
-    Path wheel = commands.directory.resolve("demo-" + version + "-py3-none-any.whl");
+    Path wheel =
+        ProjectDependencyFiles.glob(commands.directory, "demo-" + version + "-*.whl").getFirst();
     upload(wheel);
     edit(
         "requirements.txt",
@@ -167,6 +169,10 @@ final class UpdatedProjectFixture implements AutoCloseable {
 
   CliTestRunner.Result sync(String... options) {
     return run(List.of("sync", app.toString(), "--no-install"), options);
+  }
+
+  CliTestRunner.Result review(String... options) {
+    return run(List.of("review", app.toString(), "--since", "HEAD"), options);
   }
 
   CliTestRunner.Result verify(String... options) {

@@ -78,7 +78,9 @@ final class VerifyWithdrawnReleasesTest {
 
   @Test
   void onlyWarnsOfDeletedReleaseWithoutUpdateCheckOrStrict() throws Exception {
-    fixture.write("asaman.toml", fixture.read("asaman.toml").replace("check-updates = true", ""));
+    fixture.write(
+        "asaman.toml",
+        fixture.read("asaman.toml").replace("check-updates = true", "check-updates = false"));
     fixture.commit();
     FakeIndex _ = fixture.buildFixture.index.remove("other").remove("tool").remove("closed");
     var _ = fixture.buildFixture.publishSdist("other", "0.9");

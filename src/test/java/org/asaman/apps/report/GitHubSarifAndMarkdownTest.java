@@ -183,6 +183,7 @@ class GitHubSarifAndMarkdownTest {
                       Optional.empty(),
                       Set.of(),
                       false,
+                      Optional.empty(),
                       List.of(allowEntry),
                       GitRepositoryConfig.NONE,
                       List.of()))

@@ -2,7 +2,6 @@ package org.asaman.formats.config;
 
 import static org.asaman.formats.config.BooleanVerificationSetting.ALL_EXTRAS;
 import static org.asaman.formats.config.BooleanVerificationSetting.ALL_GROUPS;
-import static org.asaman.formats.config.BooleanVerificationSetting.CHECK_UPDATES;
 import static org.asaman.formats.config.BooleanVerificationSetting.REPOSITORY;
 import static org.asaman.formats.config.BooleanVerificationSetting.STRICT;
 
@@ -19,6 +18,7 @@ import org.asaman.apps.cli.commands.SyncCommand;
 import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.RemoteServerOptions;
@@ -301,9 +301,9 @@ final class SettingsTables {
                 format(sync.usesGuard(), "`guard` in `[tool.asaman]`")),
             new Row(
                 "check-updates",
-                "Turns on [the check of updates](../concepts/updates.md) for the whole project, like the same key of `[tool.asaman.verify]`.",
+                "Applies to the whole project, like the same key of `[tool.asaman.verify]`.",
                 "boolean",
-                format(config.verify().isEnabled(CHECK_UPDATES)) + "; a first sync writes `true`"),
+                "none; a first sync writes `true`"),
             new Row(
                 "build-rules",
                 "Pins the [revision of asaman's own build choices](../concepts/hermetic.md#build-rules), such as compiler flags, so that upgrading asaman does not change your hermetic wheels.",
@@ -415,9 +415,15 @@ final class SettingsTables {
                 format(verify.isEnabled(ALL_EXTRAS))),
             new Row(
                 "check-updates",
-                "Turns on the check of updates for `asaman sync`, `asaman verify wheels` and `asaman verify --since`.",
+                "`false` turns [the check of updates](../concepts/updates.md) off in `asaman sync` and `asaman verify wheels`. `true` also turns it on in `asaman verify --since`.",
                 "boolean",
-                format(verify.isEnabled(CHECK_UPDATES))),
+                format(verify.checksUpdates()) + ", but not in `asaman verify --since`"),
+            new Row(
+                "cooldown",
+                "Sets how long [a young release waits](../concepts/updates.md#a-young-release-waits), such as `\"7 days\"`. `false` turns the wait off.",
+                "duration or `false`",
+                "your package manager's cooldown, or else "
+                    + ProjectCooldown.format(ProjectCooldown.DEFAULT.period())),
             new Row(
                 "repository",
                 "Also compares each release with a commit in its source repository.",

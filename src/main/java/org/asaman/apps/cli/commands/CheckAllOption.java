@@ -2,8 +2,6 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
-import org.asaman.formats.config.BooleanVerificationSetting;
-import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.Hint;
 import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Option;
@@ -27,11 +25,8 @@ final class CheckAllOption {
         enabled && isOffline,
         "`--check-all` cannot be combined with `--bundle`",
         Hint.of("run `asaman sync --check-all` on a machine that is online"));
-    VerificationConfig settings = layout.rootSettings().verify();
     throwUsageIf(
-        enabled
-            && !settings.omitsUpdateCheck()
-            && !settings.isEnabled(BooleanVerificationSetting.CHECK_UPDATES),
+        enabled && !layout.rootSettings().verify().checksUpdates(),
         "`--check-all` needs the check of updates, which your settings turn off",
         Hint.of("change `check-updates` to `true` in " + layout.rootSettings().file()));
   }

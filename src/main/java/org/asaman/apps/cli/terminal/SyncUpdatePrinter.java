@@ -62,7 +62,9 @@ public record SyncUpdatePrinter(
     List<WheelVerificationVerdict> stops =
         run.evaluatedWheels().stream().filter(WheelVerificationVerdict::fails).toList();
     Map<Release, UpdateCheckResult> updates =
-        new VerificationRunResult(stops, run.coverage()).updates();
+        new VerificationRunResult(
+                stops.stream().filter(stop -> stop.findWait().isEmpty()).toList(), run.coverage())
+            .updates();
     boolean hasOnlyUpdates = stops.stream().allMatch(stop -> stop.result().update().isPresent());
     long packageCount = stops.stream().map(stop -> stop.result().displayName()).distinct().count();
     console.error(
@@ -107,11 +109,6 @@ public record SyncUpdatePrinter(
                   ? "if you have reviewed the change and trust it, run"
                   : "if you have reviewed all of this and accept it, run",
               Stream.concat(command.stream(), Stream.of("--accept", "--reason", "WHY")).toList()));
-    }
-    if (!updates.isEmpty() && !isBacklog) {
-      console.hint(
-          Hint.of(
-              "most attacks are found within days, so let new releases wait with uv's `exclude-newer = \"3 days\"`"));
     }
   }
 

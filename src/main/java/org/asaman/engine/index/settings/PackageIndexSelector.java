@@ -15,8 +15,20 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param configuredIndexes the indexes from the settings of uv, Poetry, PDM or Pipenv. Each must
 ///   have a URL
-public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexes) {
+/// @param publicIndexes PyPI, or the indexes that take its place; empty if that is unknown
+public record PackageIndexSelector(
+    List<ConfiguredPackageIndex> configuredIndexes, List<IndexUrl> publicIndexes) {
   public static final PackageIndexSelector NONE = new PackageIndexSelector(List.of());
+
+  public PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexes) {
+    this(configuredIndexes, List.of());
+  }
+
+  /// Whether the project uses this index beside the public one, as for its own packages.
+  public boolean isPrivate(IndexUrl index) {
+    return !publicIndexes.isEmpty()
+        && publicIndexes.stream().noneMatch(index::equalsIgnoringCredentials);
+  }
 
   /// Returns the indexes that the user explicitly chose for this package, for example in
   /// `[tool.uv.sources]`.

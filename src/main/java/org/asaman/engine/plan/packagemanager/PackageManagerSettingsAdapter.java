@@ -27,6 +27,9 @@ interface PackageManagerSettingsAdapter {
   List<ConfiguredPackageIndex> readIndexes(
       PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex);
 
+  /// Returns the cooldown in the project's own files, or else the default one.
+  ProjectCooldown readCooldown(Path input, PackageManagerConfigReader settings);
+
   /// Returns true if the project configures indexes for this package manager, as in
   /// `[[tool.poetry.source]]`. asaman then also uses those indexes for a `requirements.txt` in the
   /// project.

@@ -69,6 +69,19 @@ final class PdmSettingsAdapter implements PackageManagerSettingsAdapter {
   }
 
   @Override
+  public ProjectCooldown readCooldown(Path input, PackageManagerConfigReader settings) {
+    TomlTableReader resolution =
+        PackageManagerConfigReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
+    return ProjectCooldown.of(
+        ProjectCooldown.readLimit(resolution, "exclude-newer")
+            .or(() ->
+                PackageManagerConfigReader.readTomlIfExists(settings.folder().resolve("pdm.toml"))
+                    .flatMap(file ->
+                        ProjectCooldown.readLimit(file.tableAt("strategy"), "exclude-newer"))),
+        resolution.tableOrEmpty("exclude-newer-override"));
+  }
+
+  @Override
   public boolean declaresIndexes(Path project) {
     return PackageManagerConfigReader.readToolTable(project, "pdm").has("source");
   }

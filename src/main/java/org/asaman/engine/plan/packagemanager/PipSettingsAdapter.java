@@ -1,11 +1,13 @@
 package org.asaman.engine.plan.packagemanager;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the settings for projects that install with pip or `uv pip`.
 ///
@@ -17,6 +19,12 @@ final class PipSettingsAdapter implements PackageManagerSettingsAdapter {
   public List<ConfiguredPackageIndex> readIndexes(
       PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexConfigReader.forPip(settings).read();
+  }
+
+  @Override
+  public ProjectCooldown readCooldown(Path input, PackageManagerConfigReader settings) {
+    TomlTableReader uv = new UvConfigFiles(settings).readInheritedSettings();
+    return UvSettingsAdapter.readCooldown(List.of(uv.tableOrEmpty("pip"), uv));
   }
 
   @Override

@@ -1,8 +1,10 @@
 package org.asaman.engine.plan.packagemanager;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -11,6 +13,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PipenvManifest;
+import org.asaman.formats.requirements.DependencyCooldown;
 import org.asaman.formats.requirements.NetworkShares;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -54,6 +57,16 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
                   settings.findPinnedPackages(manifest.packageTables(), "index", name)));
     }
     return sources;
+  }
+
+  @Override
+  public ProjectCooldown readCooldown(Path input, PackageManagerConfigReader settings) {
+    return PipenvManifest.readIn(settings.folder())
+        .flatMap(manifest -> manifest.settings().optionalString("cool-down-period"))
+        .flatMap(DependencyCooldown::parseDuration)
+        .filter(Duration::isPositive)
+        .map(period -> new ProjectCooldown(period, Map.of()))
+        .orElse(ProjectCooldown.DEFAULT);
   }
 
   @Override

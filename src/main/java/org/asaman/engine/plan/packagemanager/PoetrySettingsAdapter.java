@@ -1,6 +1,7 @@
 package org.asaman.engine.plan.packagemanager;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -8,12 +9,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -64,6 +68,23 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
         .map(source ->
             source.withPinnedPackages(settings.findPinnedPackages(groups, "source", source.name())))
         .toList();
+  }
+
+  @Override
+  public ProjectCooldown readCooldown(Path input, PackageManagerConfigReader settings) {
+    return PackageManagerConfigReader.readTomlIfExists(settings.folder().resolve("poetry.toml"))
+        .map(file -> file.tableAt("solver"))
+        .filter(solver -> solver.optionalNumber("min-release-age").orElse(0) > 0)
+        .map(solver ->
+            new ProjectCooldown(
+                Duration.ofDays(
+                    Math.min(solver.optionalNumber("min-release-age").orElseThrow(), 100_000)),
+                solver.stringOrStrings("min-release-age-exclude").stream()
+                    .flatMap(names -> Stream.of(names.split(",")))
+                    .flatMap(name -> ProjectName.tryParse(name.strip()).stream())
+                    .distinct()
+                    .collect(Collectors.toMap(name -> name, _ -> Duration.ZERO))))
+        .orElse(ProjectCooldown.DEFAULT);
   }
 
   @Override

@@ -1,11 +1,13 @@
 package org.asaman.engine.plan.packagemanager;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
@@ -21,6 +23,33 @@ final class UvSettingsAdapter implements PackageManagerSettingsAdapter {
   public List<ConfiguredPackageIndex> readIndexes(
       PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexConfigReader.forSync(settings, Optional.empty()).read();
+  }
+
+  @Override
+  public ProjectCooldown readCooldown(Path input, PackageManagerConfigReader settings) {
+    return readCooldown(
+        Stream.concat(
+                PipAndUvSettingsReader.readScriptSettings(input).stream(),
+                Stream.of(new UvConfigFiles(settings).readInheritedSettings()))
+            .toList());
+  }
+
+  /// Reads the cooldown from tables of uv's settings, of which the first has the highest priority.
+  /// The default index may have a limit of its own.
+  static ProjectCooldown readCooldown(List<TomlTableReader> tables) {
+    return ProjectCooldown.of(
+        Stream.concat(
+                tables.stream()
+                    .flatMap(table -> table.tables("index").stream())
+                    .filter(index -> index.isTrue("default")),
+                tables.stream())
+            .flatMap(table -> ProjectCooldown.readLimit(table, "exclude-newer").stream())
+            .findFirst(),
+        tables.stream()
+            .filter(table -> table.has("exclude-newer-package"))
+            .findFirst()
+            .orElse(tables.getLast())
+            .tableOrEmpty("exclude-newer-package"));
   }
 
   @Override

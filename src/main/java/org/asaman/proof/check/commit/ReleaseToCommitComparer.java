@@ -44,6 +44,7 @@ public final class ReleaseToCommitComparer {
   ///   binary
   /// @param equalPaths the files that were found to have the same content as in the commit
   /// @param ruleNames the name of the rule that explains a file's difference, by path
+  /// @param filledLines the lines of such files that have a value which the commit lacks, by path
   /// @param layout where the commit's build settings install each file
   /// @param declaredVersion the version in those settings
   /// @param declaresProject whether those settings declare the release's name, and are not in a
@@ -57,6 +58,7 @@ public final class ReleaseToCommitComparer {
       FilesKnownToDifferFromCommit knownDifferences,
       Set<String> equalPaths,
       Map<String, String> ruleNames,
+      Map<String, List<String>> filledLines,
       PredictedWheelContents layout,
       Optional<String> declaredVersion,
       boolean declaresProject,
@@ -130,6 +132,7 @@ public final class ReleaseToCommitComparer {
     if (publishedFiles instanceof SdistFileTree sdist) {
       CommitToSdistPathMapper.remapCommitPaths(commit, sdist);
     }
+    CommitToSdistPathMapper.addDirectoriesOfParents(commit, publishedFiles);
     StaticallyAnalyzedProject project = StaticallyAnalyzedProject.analyze(commit, release);
     // Git submodules inside a Python package are loaded too, even if the release omits them.
     return commit.loadSubmodules(project.predictedContents()::isSourcePathInPackage)

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.check.rules.FilledValueFinder;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.check.rules.SuspiciousFileExcerptLoader;
 import org.asaman.proof.compare.filetree.CommitFileTree;
@@ -85,7 +86,7 @@ final class ReleaseToCommitDifferenceCollector {
         finding -> FindingCollector.attachFingerprint(finding, releaseFiles, commitFiles));
     List<VerificationFinding> allFindings =
         SuspiciousFileExcerptLoader.attachExcerptsFromArchive(
-            findings.sortedFindings(), releaseFiles);
+            UnexplainedFiles.nameEqualFiles(findings.sortedFindings(), commitFiles), releaseFiles);
     List<String> notes =
         new ArrayList<>(buildFailure.filter(_ -> !allFindings.isEmpty()).stream().toList());
     if (!strayPaths.isEmpty()) {
@@ -121,6 +122,8 @@ final class ReleaseToCommitDifferenceCollector {
                 .collect(Collectors.toSet())),
         Set.copyOf(equalPaths),
         Map.copyOf(ruleNames),
+        new FilledValueFinder(project, commitFiles.commit().commit())
+            .findLines(releaseFiles, ruleNames),
         project.predictedContents(),
         project.metadata().version(),
         project.declaresReleaseName()

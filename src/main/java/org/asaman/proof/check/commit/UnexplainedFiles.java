@@ -2,9 +2,11 @@ package org.asaman.proof.check.commit;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
@@ -46,6 +48,8 @@ public record UnexplainedFiles(
                     !commit.hasDirectory(directory)
                         && !commit.isSubmodule(ArchiveMemberPaths.normalize(directory))))
         .forEach(path -> findings.put(path, createFinding(path, release, commit)));
+    nameEqualFiles(List.copyOf(findings.values()), commit)
+        .forEach(finding -> findings.put(finding.path(), finding));
     reportedFindings.stream()
         .filter(VerificationFinding::existsInPublished)
         .forEach(finding -> findings.put(finding.path(), finding.escalateMinor()));
@@ -59,6 +63,24 @@ public record UnexplainedFiles(
             .distinct()
             .collect(Collectors.toMap(path -> path, commit::entry)),
         commit.unreadSubmodules());
+  }
+
+  /// Says of each added file where the commit has the same content, if anywhere. The finding stays,
+  /// because a copy can run where the original does not.
+  static List<VerificationFinding> nameEqualFiles(
+      List<VerificationFinding> findings, CommitFileTree commit) {
+    Predicate<VerificationFinding> isAdded = finding -> finding.type() == FindingType.NOT_IN_COMMIT;
+    Map<String, String> originals =
+        commit.findByContent(
+            findings.stream().filter(isAdded).map(VerificationFinding::path).toList());
+    return findings.stream()
+        .map(finding ->
+            isAdded.test(finding)
+                ? finding.withMessageDetail(
+                    Optional.ofNullable(originals.get(finding.path()))
+                        .map(FindingCollector::relatedFile))
+                : finding)
+        .toList();
   }
 
   private static VerificationFinding createFinding(String path, FileTree release, FileTree commit) {

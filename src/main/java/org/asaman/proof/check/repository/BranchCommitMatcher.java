@@ -206,11 +206,9 @@ public record BranchCommitMatcher(
   /// Whether the commit is at least as new as the replaced release's. Returns false if that
   /// release's commit is unknown, because an uploader can cause that by deleting the release.
   private boolean followsBaseline(CandidateCommit candidate) {
-    boolean isOnMainBranch =
-        candidate.branch().filter(finder.refs().mainBranches()::contains).isPresent();
     return baseline.stream()
         .allMatch(old ->
-            old.compare(finder.gitClone(), finder.refs(), candidate.commit(), isOnMainBranch)
+            old.compare(finder.gitClone(), finder.refs(), candidate.commit(), /* isTagged= */ false)
                 == ReleaseBaseline.Order.FOLLOWS);
   }
 }

@@ -17,6 +17,7 @@ import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitCommitTree.Mode;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.buildsystem.CommitToSdistPathMapper;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
@@ -128,7 +129,9 @@ final class CommitToReleaseSimilarityScorer {
     projectDirectories.forEach(directory -> pointsByDirectory.putIfAbsent(directory, 0));
     pointsByDirectory
         .keySet()
-        .removeIf(rootPath -> !isPlausibleReleaseRoot(projectDirectories, rootPath));
+        .removeIf(rootPath ->
+            !isPlausibleReleaseRoot(projectDirectories, rootPath)
+                && !isAboveBuildFiles(commit, projectDirectories, rootPath));
     return Collections.max(pointsByDirectory.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
@@ -163,6 +166,19 @@ final class CommitToReleaseSimilarityScorer {
                     || (directory.startsWith(rootPrefix)
                         && releaseFiles.hasFile(
                             directory.substring(rootPrefix.length()) + "Cargo.toml")));
+  }
+
+  /// Whether `rootPath` is above a project directory that has only the build files, as with
+  /// `python/` and `python/dist/setup.py`.
+  private boolean isAboveBuildFiles(
+      GitCommit commit, List<String> projectDirectories, String rootPath) {
+    return projectDirectories.stream()
+        .filter(directory -> directory.startsWith(ArchiveMemberPaths.toDirectoryPath(rootPath)))
+        .flatMap(directory -> findTreeId(commit, directory).stream())
+        .anyMatch(tree ->
+            CommitToSdistPathMapper.hasOnlyBuildFiles(
+                gitClone.readTree(tree).values().stream()
+                    .map(entry -> entry.path() + (entry.mode() == Mode.FOLDER ? "/" : ""))));
   }
 
   /// Returns the directory in the commit that holds the project's build configuration, such as

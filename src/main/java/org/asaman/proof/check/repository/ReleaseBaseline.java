@@ -26,15 +26,16 @@ public record ReleaseBaseline(
 
   /// Returns whether the `update` commit is older than this release's commit.
   ///
-  /// @param isReleaseLine whether `update` is tagged or on a main branch. For such a commit a later
-  ///   date is enough: if this release came from a maintenance branch, `update` has only copies of
-  ///   its fixes, and does not descend from it
-  public Order compare(
-      CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isReleaseLine) {
+  /// A commit is newer if it descends from this one. If this release came from a maintenance
+  /// branch, `update` has only copies of its fixes, so the repository's tag must then vouch for it.
+  /// An uploader can pick any commit, but cannot tag it.
+  ///
+  /// @param isTagged whether `update` has the tag of its release
+  public Order compare(CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isTagged) {
     List<GitRefs.Ref> tags = new ReleaseGitTagMatcher(release).findMatchingTags(refs.tags());
     // Fast path that avoids downloading the old sdist: the update's commit descends from the old
     // release's tags, and is dated after its upload.
-    if (isReleaseLine
+    if (isTagged
         && uploadTime.filter(update.time()::isAfter).isPresent()
         && !tags.isEmpty()
         && tags.stream()
@@ -46,7 +47,7 @@ public record ReleaseBaseline(
     return findCommit(gitClone, tags)
         .map(old ->
             gitClone.isAncestor(old.id(), update.id())
-                    || (isReleaseLine
+                    || (isTagged
                         && !update.time().isBefore(old.time())
                         && !gitClone.mayBeAncestor(update.id(), old.id()))
                 ? Order.FOLLOWS

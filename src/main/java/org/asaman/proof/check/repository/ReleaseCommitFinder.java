@@ -95,13 +95,7 @@ record ReleaseCommitFinder(
     // project's version.
     return gitClone.openTree(
         candidate.commit(),
-        candidate
-            .tag()
-            .filter(name ->
-                tagMatcher
-                    .classifyPrefix(name)
-                    .filter(prefix -> prefix != TagPrefixKind.OTHER)
-                    .isPresent()));
+        candidate.tag().filter(name -> tagMatcher.mayBeOwnTag(name) && !hasSharedTag(candidate)));
   }
 
   String findProjectDirectory(CandidateCommit candidate) {
@@ -125,6 +119,8 @@ record ReleaseCommitFinder(
               createCandidate(commit, Optional.of(tag.name()), scorer.findReleaseRoot(commit)))
           .ifPresent(candidates::add);
     }
+    candidates.removeIf(
+        candidate -> hasSharedTag(candidate) && !isBestOfSharedRepository(candidate));
     // Prefer tags that clearly belong to this project, so that an obscure second tag cannot replace
     // the tag that people review.
     if (candidates.stream().anyMatch(this::hasProjectSpecificTag)) {
@@ -133,6 +129,20 @@ record ReleaseCommitFinder(
     return candidates.stream()
         .max(Comparator.comparingInt(candidate -> candidate.score().points()))
         .map(best -> best.withBranch(findBranchOfTag(best)));
+  }
+
+  private boolean hasSharedTag(CandidateCommit candidate) {
+    return candidate
+        .tag()
+        .flatMap(tagMatcher::classifyPrefix)
+        .equals(Optional.of(TagPrefixKind.SHARED));
+  }
+
+  /// A shared tag could also be that of an unrelated version, so the files must confirm it.
+  private boolean isBestOfSharedRepository(CandidateCommit candidate) {
+    return !findProjectDirectory(candidate).isEmpty()
+        && findClosest(Scope.MAIN_BRANCHES).stream()
+            .allMatch(closest -> closest.score().points() <= candidate.score().points());
   }
 
   /// Returns a branch that contains the tagged commit, if there is one.

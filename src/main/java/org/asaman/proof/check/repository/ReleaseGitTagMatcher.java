@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.source.git.GitRefs.Ref;
@@ -30,12 +31,22 @@ public record ReleaseGitTagMatcher(Release release) {
     PROJECT,
     NONE,
     PART_OF_NAME,
-    OTHER
+    OTHER,
+
+    /// The tag has no prefix, and lacks the version's first number. A repository with many
+    /// languages may tag `v37.0` for all of them, and call its Python release 7.37.0.
+    SHARED
   }
 
   public List<Ref> findMatchingTags(List<Ref> tags) {
-    return tags.stream()
-        .filter(tag -> classifyPrefix(tag.name()).isPresent())
+    Predicate<Ref> isShared =
+        tag -> classifyPrefix(tag.name()).equals(Optional.of(TagPrefixKind.SHARED));
+    List<Ref> matches =
+        tags.stream().filter(tag -> classifyPrefix(tag.name()).isPresent()).toList();
+    boolean hasOwnTag =
+        matches.stream().anyMatch(isShared.negate().and(tag -> mayBeOwnTag(tag.name())));
+    return matches.stream()
+        .filter(tag -> !hasOwnTag || !isShared.test(tag))
         .sorted(Comparator.comparing(tag -> classifyPrefix(tag.name()).orElseThrow()))
         .limit(MAX_MATCHING_TAGS)
         .toList();
@@ -51,6 +62,11 @@ public record ReleaseGitTagMatcher(Release release) {
         .filter(
             kind -> kind == TagPrefixKind.PROJECT || (isRootProject && kind == TagPrefixKind.NONE))
         .isPresent();
+  }
+
+  /// Whether the tag names this release's version, and no other project.
+  public boolean mayBeOwnTag(String tag) {
+    return classifyPrefix(tag).filter(kind -> kind != TagPrefixKind.OTHER).isPresent();
   }
 
   /// Returns the Git tag of the project's previous version.
@@ -107,7 +123,11 @@ public record ReleaseGitTagMatcher(Release release) {
       }
       isFirstNumber = false;
     }
-    return Optional.empty();
+    String shared = release.version().toString().replaceFirst("^\\d+\\.", "");
+    return Optional.of(TagPrefixKind.SHARED)
+        .filter(_ ->
+            shared.matches("[1-9]\\d*\\..+")
+                && tag.replaceFirst("^v", "").replace("-", "").equals(shared));
   }
 
   private boolean isReleaseVersion(String text) {

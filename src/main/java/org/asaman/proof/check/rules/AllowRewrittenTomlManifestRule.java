@@ -45,7 +45,9 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
     try {
       byte[] committed = trees.expected.readBytes(sourcePath).orElse(null);
       return committed != null
-          && extractCommentWords(committed).containsAll(extractCommentWords(published))
+          && (extractCommentWords(committed).containsAll(extractCommentWords(published))
+              || !AllowReformattedTomlRule.hasCodeInNewComments(
+                  new String(published, UTF_8), new String(committed, UTF_8)))
           && new ManifestComparison(
                   trees,
                   sourcePath,
@@ -152,8 +154,7 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
     return TomlTableReader.parse(path, new String(content, UTF_8)).flatten();
   }
 
-  /// Returns the words in a TOML file's comments. Build backends never add comments, so a new word
-  /// means that someone edited the file.
+  /// Returns the words in a TOML file's comments. A backend may move a comment, but adds no word.
   private static Set<String> extractCommentWords(byte[] content) {
     return new String(content, UTF_8)
         .replace("\\n", " ")

@@ -2,8 +2,10 @@ package org.asaman.proof.check.rules;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// `__config__.py.in`. Placeholders may be replaced only with simple values, so that they cannot
 /// inject code.
 final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
+  static final String NAME = "filled-template";
+
   private static final int MAX_FILE_BYTES = 256 << 10;
   private static final int MAX_TEMPLATE_CANDIDATES = 5;
   private static final Pattern PLACEHOLDER_PATTERN = Pattern.compile("@\\w+@|\\$\\{\\w+}");
@@ -89,7 +93,7 @@ final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
         : matchesTemplate(template, text, SINGLE_WORD_PATTERN);
   }
 
-  private static @Nullable String readText(FileTree tree, String path) {
+  static @Nullable String readText(FileTree tree, String path) {
     return tree.readBytes(path, MAX_FILE_BYTES)
         .map(FileContentClassifier::decodeLatin1WithLf)
         .orElse(null);
@@ -141,10 +145,19 @@ final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
   /// Returns true if `text` equals the template with each placeholder replaced by a value that
   /// matches `valuePattern`.
   private static boolean matchesTemplate(String template, String text, Pattern valuePattern) {
+    return findValues(template, text)
+        .filter(values -> values.values().stream().allMatch(valuePattern.asMatchPredicate()))
+        .isPresent();
+  }
+
+  /// Returns the value of each placeholder, by its offset in `text`. Returns empty if `text`
+  /// differs from the template elsewhere.
+  static Optional<Map<Integer, String>> findValues(String template, String text) {
     String[] literalSegments = PLACEHOLDER_PATTERN.split(template, -1);
+    Map<Integer, String> values = new TreeMap<>();
     int offset = literalSegments[0].length();
     if (!text.startsWith(literalSegments[0])) {
-      return false;
+      return Optional.empty();
     }
     for (int i = 1; i < literalSegments.length; i++) {
       // Do not backtrack: a value ends at the first occurrence of the text that follows its
@@ -153,13 +166,12 @@ final class AllowTemplateGeneratedFileRule implements HarmlessDifferenceRule {
           i == literalSegments.length - 1
               ? text.length() - literalSegments[i].length()
               : text.indexOf(literalSegments[i], offset);
-      if (valueEnd < offset
-          || !text.startsWith(literalSegments[i], valueEnd)
-          || !valuePattern.matcher(text).region(offset, valueEnd).matches()) {
-        return false;
+      if (valueEnd < offset || !text.startsWith(literalSegments[i], valueEnd)) {
+        return Optional.empty();
       }
+      values.put(offset, text.substring(offset, valueEnd));
       offset = valueEnd + literalSegments[i].length();
     }
-    return offset == text.length();
+    return offset == text.length() ? Optional.of(values) : Optional.empty();
   }
 }

@@ -19,11 +19,13 @@ import org.asaman.formats.wheel.FileKind;
 /// Accepts a version module that the project's build generates, if the module only defines
 /// constants such as `__version__ = "1.2"`.
 final class AllowVersionConstantsModuleRule implements HarmlessDifferenceRule {
+  static final String NAME = "version-module";
+
   private static final int MAX_FILE_BYTES = 8192;
 
   /// Matches variable names that only describe a build, such as `__version__` or `git_hash`. Any
   /// other variable could be a flag that changes the package's behavior.
-  private static final Pattern BUILD_INFO_VARIABLE_PATTERN =
+  static final Pattern BUILD_INFO_VARIABLE_PATTERN =
       Pattern.compile(
           "(?i)_*((full|short|base|raw|git|scm|vcs|build|release)_)?(version(_(str|string|tuple|info|full|major|minor|micro|patch))?|revision|commit(_(id|hash))?|release|branch|date|major|minor|micro|patch)_*|_*(git|build)_(hash|sha|tag|time|timestamp|describe)_*|is_released?|__all__");
 

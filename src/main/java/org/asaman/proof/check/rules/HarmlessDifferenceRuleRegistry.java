@@ -55,8 +55,14 @@ public final class HarmlessDifferenceRuleRegistry {
               AllowDevelopmentFileRules::isAddedEmptyMarker),
           forWheels("gzip", FindingType.GZIP, new AllowGzipCompressionRule()),
           forAll("version-file", FindingType.TEMPLATE, new AllowGeneratedVersionFileRule()),
-          forWheels("filled-template", FindingType.TEMPLATE, new AllowTemplateGeneratedFileRule()),
-          forAll("version-module", FindingType.TEMPLATE, new AllowVersionConstantsModuleRule()),
+          forWheels(
+              AllowTemplateGeneratedFileRule.NAME,
+              FindingType.TEMPLATE,
+              new AllowTemplateGeneratedFileRule()),
+          forAll(
+              AllowVersionConstantsModuleRule.NAME,
+              FindingType.TEMPLATE,
+              new AllowVersionConstantsModuleRule()),
           forAll("message-catalog", FindingType.TEMPLATE, new AllowCompiledTranslationsRule()),
           forWheels("script-interpreter", FindingType.TEMPLATE, new AllowRewrittenShebangRule()),
           forWheels("delvewheel-loader", FindingType.TEMPLATE, new AllowDelvewheelPatchRule()),
@@ -96,6 +102,11 @@ public final class HarmlessDifferenceRuleRegistry {
           forSdists("setup-cfg", FindingType.TEMPLATE, new AllowGeneratedSetupCfgRule()),
           forSdists(
               "rewritten-manifest", FindingType.TEMPLATE, new AllowRewrittenTomlManifestRule()),
+          new NamedHarmlessDifferenceRule(
+              "toml-values",
+              FindingType.TEMPLATE,
+              Set.of(FileTreeComparisonKind.SOURCE, FileTreeComparisonKind.CONTENTS),
+              new AllowReformattedTomlRule()),
           forSdists("generated-setup-py", FindingType.TEMPLATE, new AllowGeneratedSetupPyRule()),
           forSdists("checkout-file", FindingType.TEMPLATE, new AllowFileCreatedByGitRule()),
           forSdists("stray-file", FindingType.STRAY_FILE, new AllowUnusedSdistFileRule()));

@@ -458,7 +458,7 @@ final class CallFollower {
       case PROCESS, CONNECTION -> {
         PossibleValues inputs = ownData.or(arguments.allExcept(INCIDENTAL_KEYWORDS::contains));
         boolean isProcess = api.get() == WatchedApi.PROCESS;
-        if (!simulator.visitsAllCode) {
+        if (!simulator.visitsAllCode || simulator.collectsAllEffects) {
           addEffect(
               isProcess ? Effect.Kind.PROCESS : Effect.Kind.CONNECTION,
               inputs.texts(),

@@ -14,8 +14,14 @@ import java.util.List;
 ///   called with a file name
 record Effect(Kind kind, String path, int offset, List<String> inputs, boolean lacksUrl) {
   enum Kind {
-    PROCESS,
-    CONNECTION,
-    DECODED_CODE
+    PROCESS("starts a process"),
+    CONNECTION("opens a connection"),
+    DECODED_CODE("runs code that it decodes");
+
+    final String action;
+
+    Kind(String action) {
+      this.action = action;
+    }
   }
 }

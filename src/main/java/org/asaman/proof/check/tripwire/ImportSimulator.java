@@ -40,9 +40,11 @@ final class ImportSimulator {
   /// Collects what the current module or function does.
   Trace trace = new Trace();
 
-  /// Whether to visit all code, and not only what an import runs. That pass looks only for the
-  /// execution of decoded code.
+  /// Whether to visit all code, and not only what an import runs.
   boolean visitsAllCode;
+
+  /// Whether that pass collects processes and connections too, and not only decoded code.
+  final boolean collectsAllEffects;
 
   /// Whether the simulator has begun to import the test modules, which it does after all others.
   boolean importsTests;
@@ -56,7 +58,7 @@ final class ImportSimulator {
   private final Set<String> moduleAndPackageNames = new HashSet<>();
   private final Set<PackageModule> started = new HashSet<>();
 
-  private final List<PackageModule> decodingModules = new ArrayList<>();
+  private final Set<PackageModule> decodingModules = new HashSet<>();
 
   /// The modules that are still to be analyzed. A test module is added only if an analyzed module
   /// or the release's metadata refers to it, even if only inside a function.
@@ -117,7 +119,8 @@ final class ImportSimulator {
     }
   }
 
-  ImportSimulator(FileTree files) {
+  ImportSimulator(FileTree files, boolean collectsAllEffects) {
+    this.collectsAllEffects = collectsAllEffects;
     behavior = new ReleaseBehavior(files);
     files.paths().forEach(path -> PackageModule.of(files, path).ifPresent(modules::add));
     modulesByFileName =
@@ -155,7 +158,10 @@ final class ImportSimulator {
         .forEach(this::load);
     for (PackageModule module : modules) {
       // Only `python -m` runs a `__main__.py`, unless another module imports it.
-      if (!module.name.isEmpty()
+      if (StartupCode.isIn(module.path)) {
+        behavior.names.put(module.path, StartupCode.NAME);
+        behavior.topLevelPaths.add(module.path);
+      } else if (!module.name.isEmpty()
           && (!module.name.endsWith(".__main__") || behavior.importers.containsKey(module.path))) {
         behavior.names.put(module.path, module.name);
         if (findWithParents(PackageModule.parentOf(module.name)).isEmpty()) {
@@ -167,10 +173,20 @@ final class ImportSimulator {
         occurrence.effect().kind() != Effect.Kind.DECODED_CODE
             && !behavior.names.containsKey(occurrence.module()));
     visitsAllCode = true;
-    for (PackageModule module : decodingModules) {
-      visit(module, () -> walker.visitAllCode(module, module.parse().orElseThrow()));
+    for (PackageModule module : modules) {
+      if (decodingModules.contains(module)
+          || (collectsAllEffects && mayHaveNewEffect(module, isUnchanged))) {
+        module.parse().ifPresent(tree -> visit(module, () -> walker.visitAllCode(module, tree)));
+      }
     }
     return behavior;
+  }
+
+  /// An unchanged module that uses processes or the network may get other values from a changed
+  /// one.
+  private boolean mayHaveNewEffect(PackageModule module, Predicate<String> isUnchanged) {
+    return !isUnchanged.test(module.path)
+        || behavior.users.values().stream().anyMatch(paths -> paths.contains(module.path));
   }
 
   private void load(PackageModule module) {

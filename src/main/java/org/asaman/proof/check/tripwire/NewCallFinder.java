@@ -65,6 +65,32 @@ final class NewCallFinder {
     return calls;
   }
 
+  /// Returns a call that the old release did not make, or made less often, whatever leads to it. A
+  /// call in a test counts too, but none in the old release's tests excuses one elsewhere.
+  Optional<Occurrence> findAnywhere() {
+    return Stream.of(false, true)
+        .flatMap(isTest ->
+            findAdded(
+                current.occurrences.stream().filter(call -> isInTest(call) == isTest).toList(),
+                old.occurrences.stream()
+                    .filter(call -> isTest || !old.tests.contains(call.module()))
+                    .toList()))
+        .min(Comparator.comparing(call -> current.files.hasSameLines(old.files, call.module())));
+  }
+
+  private Stream<Occurrence> findAdded(List<Occurrence> now, List<Occurrence> earlier) {
+    Map<Signature, List<Occurrence>> oldCalls = groupBySignature(earlier);
+    return groupBySignature(now).entrySet().stream()
+        .flatMap(calls -> {
+          List<Occurrence> before = oldCalls.getOrDefault(calls.getKey(), List.of());
+          return countPlaces(calls.getValue()) <= countPlaces(before)
+              ? Stream.empty()
+              : calls.getValue().stream()
+                  .filter(call ->
+                      countIn(call.module(), calls.getValue()) > countIn(call.module(), before));
+        });
+  }
+
   private boolean isInTest(Occurrence call) {
     return current.isTest(call.module(), old);
   }

@@ -52,20 +52,18 @@ record NewCallFormatter(Release release, FileTree files) {
   private VerificationFinding createFinding(List<NewCall> calls) {
     NewCall call = calls.getFirst();
     boolean isAltered = call.change() == Change.ALTERED;
+    String trigger =
+        call.module().equals(StartupCode.NAME) ? "starting Python" : "importing " + call.module();
+    Effect.Kind kind = call.signature().kind();
     String description =
-        switch (call.signature().kind()) {
-          case PROCESS ->
-              isAltered
-                  ? "importing %s may start another process"
-                  : "importing %s now starts a process";
-          case CONNECTION ->
-              isAltered
-                  ? "importing %s may open another connection"
-                  : "importing %s now opens a connection";
-          case DECODED_CODE -> "%s now runs code that it decodes";
-        };
+        (kind == Effect.Kind.DECODED_CODE ? call.module() : trigger)
+            + (!isAltered
+                ? " now " + kind.action
+                : kind == Effect.Kind.PROCESS
+                    ? " may start another process"
+                    : " may open another connection");
     ReasonCode reason =
-        switch (call.signature().kind()) {
+        switch (kind) {
           case PROCESS -> ReasonCode.PROCESS_ON_IMPORT;
           case CONNECTION -> ReasonCode.CONNECTION_ON_IMPORT;
           case DECODED_CODE -> ReasonCode.DECODED_CODE;
@@ -74,7 +72,7 @@ record NewCallFormatter(Release release, FileTree files) {
     return VerificationFinding.of(FindingType.NEW_IN_UPDATE, line.path())
         .withMessageDetail(
             new NewBehavior(
-                FindingCollector.sanitizeDetail(description.formatted(call.module())),
+                FindingCollector.sanitizeDetail(description),
                 line.number(),
                 line.code(),
                 quoteWay(call),

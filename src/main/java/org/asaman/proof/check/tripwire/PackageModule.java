@@ -1,5 +1,7 @@
 package org.asaman.proof.check.tripwire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -47,6 +49,9 @@ final class PackageModule {
   /// Returns the module for a file, or empty if the file is not Python code. A bytecode file gives
   /// a module that cannot be parsed.
   static Optional<PackageModule> of(FileTree files, String path) {
+    if (StartupCode.isIn(path)) {
+      return Optional.of(new PackageModule(path, "", () -> read(files, path)));
+    }
     FileKind kind = path.contains(".py") ? FileKind.of("x/" + path) : FileKind.DATA;
     if (kind == FileKind.BYTECODE) {
       return Optional.of(new PackageModule(path, "", Optional::empty));
@@ -78,7 +83,13 @@ final class PackageModule {
   }
 
   static Optional<PythonSource> read(FileTree files, String path) {
-    return files.readBytes(path, MAX_FILE_BYTES).flatMap(PythonSource::decode);
+    return files
+        .readBytes(path, MAX_FILE_BYTES)
+        .flatMap(content ->
+            StartupCode.isIn(path)
+                ? Optional.of(
+                    new PythonSource(StartupCode.toModule(path, new String(content, UTF_8))))
+                : PythonSource.decode(content));
   }
 
   boolean isPackage() {

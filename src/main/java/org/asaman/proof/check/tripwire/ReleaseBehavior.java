@@ -70,7 +70,14 @@ final class ReleaseBehavior {
   }
 
   static ReleaseBehavior of(FileTree files, Predicate<String> isUnchanged) {
-    return withLargeStack(() -> new ImportSimulator(files).run(isUnchanged));
+    return withLargeStack(
+        () -> new ImportSimulator(files, /* collectsAllEffects= */ false).run(isUnchanged));
+  }
+
+  /// Like [#of], but also has the effects of the functions and scripts that no import runs.
+  static ReleaseBehavior ofAllCode(FileTree files, Predicate<String> isUnchanged) {
+    return withLargeStack(
+        () -> new ImportSimulator(files, /* collectsAllEffects= */ true).run(isUnchanged));
   }
 
   /// Runs `analysis` in a thread with a large stack, because parsing deeply nested Python code can

@@ -52,7 +52,7 @@ final class ShippedTests {
                 .isPresent());
   }
 
-  /// Returns the dotted names that appear in `entry_points.txt` and in `.pth` files. The modules
+  /// Returns the dotted names that appear in `entry_points.txt` and in start-up files. The modules
   /// among them run outside a test run too.
   Stream<String> listDeclaredModules() {
     return files.paths().stream()

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.result.UpdateRemark;
@@ -52,23 +54,57 @@ public final class Tripwire {
   }
 
   private ReleaseBehavior analyzeOldRelease() {
+    return ReleaseBehavior.of(oldFiles(), isUnchanged);
+  }
+
+  private FileTree oldFiles() {
     return oldRelease
         .get()
-        .map(old -> ReleaseBehavior.of(old.files(), isUnchanged))
-        .orElseGet(() -> new ReleaseBehavior(new FileTreeWithRenamedPaths(files, new TreeMap<>())));
+        .map(Baseline::files)
+        .orElseGet(() -> new FileTreeWithRenamedPaths(files, new TreeMap<>()));
   }
 
   private List<NewCall> findNewCalls(ReleaseBehavior current) {
-    return current.occurrences.isEmpty()
-        ? List.of()
-        : new NewCallFinder(
-                current,
-                oldBehavior.get(),
-                Stream.concat(
-                        Stream.of(release.version()),
-                        oldRelease.get().map(Baseline::version).stream())
-                    .toList())
-            .find();
+    return current.occurrences.isEmpty() ? List.of() : compare(current, oldBehavior.get()).find();
+  }
+
+  private NewCallFinder compare(ReleaseBehavior current, ReleaseBehavior old) {
+    return new NewCallFinder(
+        current,
+        old,
+        Stream.concat(
+                Stream.of(release.version()), oldRelease.get().map(Baseline::version).stream())
+            .toList());
+  }
+
+  /// Looks for anything new that the release can do when it is used, and not only on import. New
+  /// code that the tripwire cannot read counts too.
+  ///
+  /// @return a clause such as `demo/cli.py now starts a process`; empty if there is nothing new
+  public Optional<String> findNewAbility() {
+    FileTree old = oldFiles();
+    Optional<String> program =
+        files.paths().stream()
+            .filter(path ->
+                files.isMachineCode(path)
+                    || (FileKind.of(path) == FileKind.OTHER_CODE && files.isExecutable(path))
+                    || path.startsWith(InstalledLayout.SCRIPTS))
+            .filter(
+                path -> !files.hasSameFile(old, path) && PackageModule.of(files, path).isEmpty())
+            .findFirst();
+    if (program.isPresent()) {
+      return program.map("%s is a new or changed program"::formatted);
+    }
+    ReleaseBehavior current = ReleaseBehavior.ofAllCode(files, isUnchanged);
+    return Optional.of(current)
+        .filter(_ -> !current.occurrences.isEmpty())
+        .flatMap(_ -> compare(current, ReleaseBehavior.ofAllCode(old, isUnchanged)).findAnywhere())
+        .map(call -> call.module() + " now " + call.effect().kind().action)
+        .or(() ->
+            current.unreadable.stream()
+                .filter(path -> !files.hasSameLines(old, path))
+                .findFirst()
+                .map("%s has too many calls to follow"::formatted));
   }
 
   /// Returns the findings that stop the update.

@@ -22,6 +22,7 @@ import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.BranchCommitMatcher;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseBaseline;
+import org.asaman.proof.check.repository.ReleaseGitTagMatcher;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.result.GitRepositoryCheckResult;
@@ -149,14 +150,16 @@ record CommitComparison(
   ReleaseBaseline.Order compareWith(ReleaseBaseline baseline) {
     CachedGitClone clone = openClone();
     GitRefs refs = clone.refs();
-    GitRepositoryCheckResult.SourceRevision source = result.source().orElseThrow();
-    boolean isReleaseLine =
-        source.tag().isPresent()
-            || refs.mainBranches().stream()
-                .anyMatch(main -> source.branch().equals(Optional.of(main.name())));
+    boolean isTagged =
+        result
+            .source()
+            .orElseThrow()
+            .tag()
+            .filter(new ReleaseGitTagMatcher(release)::mayBeOwnTag)
+            .isPresent();
     return commitId()
         .flatMap(clone::findCommit)
-        .map(commit -> baseline.compare(clone, refs, commit, isReleaseLine))
+        .map(commit -> baseline.compare(clone, refs, commit, isTagged))
         .orElse(ReleaseBaseline.Order.UNKNOWN);
   }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
@@ -19,8 +21,10 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.TestFiles;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
@@ -33,6 +37,7 @@ import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 
 /// Finds out where each file of a wheel or sdist comes from, by comparing it with the release's
 /// commit, or with the sdist if there is no commit. Used for both the update and the previous
@@ -61,6 +66,7 @@ final class FileTracer {
   private final Map<String, String> installedPaths;
 
   private final Supplier<Differences> differences = Lazy.ofInterruptible(this::compare);
+  private final Supplier<Set<String>> honestBytecode;
   private final Set<String> reproducedPaths = new HashSet<>();
 
   /// Where a file comes from.
@@ -83,14 +89,20 @@ final class FileTracer {
   /// The comparison of the archive with its source, without a build. Both maps are keyed by path.
   ///
   /// @param matches the trace of each file that equals the commit, or that a rule explains
+  /// @param filledLines see [ComparisonResult#filledLines]
   private record Differences(
-      Map<String, VerificationFinding> findings, Map<String, Trace> matches) {}
+      Map<String, VerificationFinding> findings,
+      Map<String, Trace> matches,
+      Map<String, List<String>> filledLines) {}
 
   /// @param isBuilt whether asaman has built the archive from the sdist
   FileTracer(SdistOrWheelWithGitBlobIds archive, boolean isBuilt, ReleaseSource source) {
     this.archive = archive;
     this.isBuilt = isBuilt;
     this.source = source;
+    this.honestBytecode =
+        new Lazy<>(() ->
+            PublishedBytecode.findEqualToModules(archive.files(), source.resources().pythons()));
     this.installed = archive.toInstalledLayout(source.release());
 
     this.installedPaths =
@@ -134,8 +146,13 @@ final class FileTracer {
                   path, Trace.ofDifference(VerificationFinding.of(FindingType.NOT_IN_COMMIT, path)))
           : new Trace(Fact.EQUALS_SDIST);
     }
-    if (finding.isMinor() && WheelPath.isInDistInfo(path)) {
+    if (isMetadataDocument(finding)
+        && (!source.hasCommit()
+            || finding.detailText(VerificationFindingDetail.RelatedFilePath.class).isPresent())) {
       return Trace.ofRule(METADATA_RULE_NAME);
+    }
+    if (isBytecodeOfCommit(path)) {
+      return Trace.ofRule(PublishedBytecode.RULE_NAME);
     }
     if (source.stamps().explains(archive.files(), finding)) {
       return Trace.ofRule(VersionStamps.RULE_NAME);
@@ -150,6 +167,37 @@ final class FileTracer {
             trace.fact() != Fact.MEETS_RULE || !GeneratedSourceFileVerifier.isMetadata(path))
         .filter(trace -> trace.fact() != Fact.EQUALS_COMMIT || !isExcludedModule(path))
         .orElse(Trace.ofDifference(finding));
+  }
+
+  /// Whether the finding is about a text in `.dist-info` that no installer reads, such as a
+  /// license.
+  static boolean isMetadataDocument(VerificationFinding finding) {
+    return finding.isMinor() && WheelPath.isInDistInfo(finding.path());
+  }
+
+  private boolean isBytecodeOfCommit(String path) {
+    return source.hasCommit()
+        && PublishedBytecode.findModule(path)
+            .filter(archive.files()::hasFile)
+            .filter(module -> trace(module).fact() == Fact.EQUALS_COMMIT)
+            .isPresent()
+        && honestBytecode.get().contains(path);
+  }
+
+  /// Returns the installed files, apart from the bytecode that equals a module among them.
+  FileTree withoutExplainedBytecode() {
+    NavigableMap<String, String> paths = new TreeMap<>(installed.originalPaths());
+    paths.values().removeIf(this::isBytecodeOfCommit);
+    return new FileTreeWithRenamedPaths(archive.files(), paths);
+  }
+
+  /// Returns the lines of a file that a rule explains, apart from a value that the commit lacks.
+  List<String> listFilledLines(String path) {
+    return findDifferences().containsKey(path)
+        ? findOriginal(path)
+            .map(original -> source.sdist().orElseThrow().listFilledLines(original))
+            .orElse(List.of())
+        : differences.get().filledLines().getOrDefault(path, List.of());
   }
 
   /// Whether the finding is about the file's content, as opposed to its mode or destination. This
@@ -227,7 +275,7 @@ final class FileTracer {
 
   private Differences compare() throws InterruptedException {
     if (!source.hasCommit()) {
-      return new Differences(byPath(compareWithSdist()), Map.of());
+      return new Differences(byPath(compareWithSdist()), Map.of(), Map.of());
     }
     ComparisonResult result =
         source.commit().orElseThrow().file().filename().equals(archive.fileName())
@@ -236,7 +284,7 @@ final class FileTracer {
     Map<String, Trace> matches = new HashMap<>();
     result.equalPaths().forEach(path -> matches.put(path, new Trace(Fact.EQUALS_COMMIT)));
     result.ruleNames().forEach((path, rule) -> matches.put(path, Trace.ofRule(rule)));
-    return new Differences(listFindings(result), matches);
+    return new Differences(listFindings(result), matches, result.filledLines());
   }
 
   /// Returns the findings by path. For an sdist, this includes the files that seem to be unused.
@@ -244,8 +292,43 @@ final class FileTracer {
     Map<String, VerificationFinding> findings = byPath(result.allFindings());
     if (!archive.isWheel()) {
       findings.putAll(result.unexplainedFiles().findings());
+    } else {
+      listReachableOmissions(result.layout())
+          .forEach(path ->
+              findings.putIfAbsent(
+                  path,
+                  FindingCollector.attachFingerprint(
+                      new VerificationFinding(
+                          FindingType.ONLY_IN_COMMIT, path, false, true, List.of()),
+                      archive.files(),
+                      path,
+                      Optional.empty())));
     }
     return findings;
+  }
+
+  /// Lists the files that a wheel omits from a directory such as `tests/`, if its code may look for
+  /// them: it has the rest of that directory, or one of its modules names the directory.
+  private Stream<String> listReachableOmissions(PredictedWheelContents layout) {
+    Map<String, Boolean> isReachable = new HashMap<>();
+    return layout.files().entrySet().stream()
+        .filter(
+            file -> file.getValue().presence() != PredictedWheelContents.ExpectedPresence.OPTIONAL)
+        .map(Map.Entry::getKey)
+        .filter(path -> !installed.hasFile(path) && !path.startsWith("."))
+        .filter(path ->
+            TestFiles.findTestModuleName(ArchiveMemberPaths.parentDirectory(path))
+                .filter(name ->
+                    installed.hasDirectory(ArchiveMemberPaths.parentDirectory(path))
+                        || isReachable.computeIfAbsent(name, this::isNamedInModule))
+                .isPresent());
+  }
+
+  private boolean isNamedInModule(String directory) {
+    Pattern literal = Pattern.compile("[\"'/]" + directory + "[\"'/]");
+    return installed.paths().stream()
+        .filter(path -> FileKind.of(path) == FileKind.MODULE)
+        .anyMatch(path -> literal.matcher(installed.readText(path)).find());
   }
 
   private Map<String, VerificationFinding> byPath(Stream<VerificationFinding> findings) {

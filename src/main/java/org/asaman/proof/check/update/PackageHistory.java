@@ -1,12 +1,17 @@
 package org.asaman.proof.check.update;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.ReleaseIndexFinder;
+import org.asaman.proof.result.DependencyToVerify;
 
 /// What the project's own files say about earlier versions of a package. The package's uploader
 /// cannot change any of this.
@@ -24,19 +29,51 @@ import org.asaman.formats.requirements.Release;
 ///   then never checked
 /// @param reachedHosts the code hosts from which the project has a checked release. Present only if
 ///   this run may postpone the check while another host is down, as a sync may
+/// @param newPin empty if the project already has the release, and only lacks the result of its
+///   check
 public record PackageHistory(
     Optional<Replaced> replaced,
     Optional<String> pendingRepository,
     boolean writesComment,
     boolean trustsOldSdist,
-    Optional<Set<String>> reachedHosts) {
+    Optional<Set<String>> reachedHosts,
+    Optional<NewPin> newPin) {
   public PackageHistory(
       Optional<Replaced> replaced, Optional<String> pendingRepository, boolean writesComment) {
-    this(replaced, pendingRepository, writesComment, /* trustsOldSdist= */ false, Optional.empty());
+    this(
+        replaced,
+        pendingRepository,
+        writesComment,
+        /* trustsOldSdist= */ false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   public PackageHistory withReachedHosts(Optional<Set<String>> hosts) {
-    return new PackageHistory(replaced, pendingRepository, writesComment, trustsOldSdist, hosts);
+    return new PackageHistory(
+        replaced, pendingRepository, writesComment, trustsOldSdist, hosts, newPin);
+  }
+
+  public PackageHistory withNewPin(Optional<NewPin> pin) {
+    return new PackageHistory(
+        replaced, pendingRepository, writesComment, trustsOldSdist, reachedHosts, pin);
+  }
+
+  /// The pin with which a project takes a release for the first time.
+  ///
+  /// @param lock the file that has the pin
+  /// @param cooldown how old the release must be, unless asaman can vouch for it
+  public record NewPin(Path lock, Duration cooldown) {
+    /// Reads the project's cooldown. A release from the project's private index has none.
+    public static NewPin of(
+        Path lock,
+        DependencyToVerify pin,
+        VerificationConfig settings,
+        ReleaseIndexFinder indexes) {
+      Duration cooldown = ProjectCooldown.read(lock, settings).periodOf(pin.release().name());
+      return new NewPin(
+          lock, cooldown.isZero() || indexes.isFromPrivateIndex(pin) ? Duration.ZERO : cooldown);
+    }
   }
 
   /// The release that the project has used so far. Only files with a hash in `sdistHashes` or
@@ -80,6 +117,9 @@ public record PackageHistory(
     /// The check comment gives the release's repository, or shows that it had none, but asaman
     /// compared no commit with the release.
     IN_COMMENT,
+
+    /// The check comment says that the release's repository did not exist.
+    NOT_FOUND,
     /// The package had no repository until an update declared this one, so it may belong to a
     /// malicious uploader.
     UNCONFIRMED,

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -58,6 +60,17 @@ public record PackageUpdate(
   /// Returns the name of the archive at [#wheel].
   String fileName() {
     return origin == WheelOrigin.UNBUILT ? source.filename() : name.fileName();
+  }
+
+  /// Returns the index's entry for the published file that gets installed or built. It has an
+  /// upload time of its own, because a wheel may be added to an old release.
+  DistributionFile findOnIndex(PackageIndexClient index) {
+    return ExceptionTranslator.tryFind(() ->
+            index.listFilesFromAllIndexes(name.name()).stream()
+                .filter(
+                    file -> origin == WheelOrigin.PUBLISHED && file.filename().equals(fileName()))
+                .findFirst())
+        .orElse(source);
   }
 
   boolean ignoresSdist() {

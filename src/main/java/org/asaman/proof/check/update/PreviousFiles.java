@@ -11,8 +11,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.source.patch.AuxiliaryFiles;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.compare.diff.TextLineComparer;
+import org.asaman.proof.compare.filetree.FileContentClassifier;
+import org.asaman.proof.compare.filetree.FileContentFingerprint;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.Fact;
@@ -62,6 +65,9 @@ final class PreviousFiles {
   /// Returns the facts on how a differing file relates to the old release.
   Set<Fact> describe(VerificationFinding finding) {
     Set<Fact> facts = EnumSet.noneOf(Fact.class);
+    if (FileTracer.isMetadataDocument(finding) && hadDocument(finding)) {
+      return EnumSet.of(Fact.EQUALS_OLD);
+    }
     if (equalsOld(finding)) {
       facts.add(Fact.EQUALS_OLD);
       if (!hasSourceChanged(finding)) {
@@ -79,7 +85,9 @@ final class PreviousFiles {
     }
     if (findOldGenerated(path).filter(oldFinding -> allowsEdits(oldFinding, finding)).isPresent()) {
       facts.add(Fact.WAS_GENERATED);
-      if (GeneratedData.canDoNothingNew(current.installed, old().orElseThrow().installed, path)) {
+      if (FileTracer.isMetadataDocument(finding)
+          || GeneratedData.canDoNothingNew(
+              current.installed, old().orElseThrow().installed, path)) {
         facts.add(Fact.CAN_DO_NOTHING_NEW);
         return facts;
       }
@@ -90,8 +98,33 @@ final class PreviousFiles {
     return facts;
   }
 
+  /// Whether the old release had this line in the same file, apart from its version.
+  boolean hasLine(String path, String line) {
+    String installedPath = current.findInstalledPath(path).orElse(path);
+    return old().flatMap(before -> before.installed.readBytes(installedPath)).stream()
+        .flatMap(content -> FileContentClassifier.decodeLatin1WithLf(content).lines())
+        .anyMatch(oldLine ->
+            oldLine.equals(line)
+                || oldLine
+                    .replace(
+                        previous.version().orElseThrow().toString(),
+                        current.source.release().version().toString())
+                    .equals(line));
+  }
+
   boolean isUnchanged(VerificationFinding finding) {
     return equalsOld(finding) && !hasSourceChanged(finding);
+  }
+
+  /// Whether the old release had the same document, wherever its build backend put it.
+  private boolean hadDocument(VerificationFinding finding) {
+    FileContentFingerprint content = current.archive.files().fingerprint(finding.path());
+    return old().stream()
+        .map(before -> before.installed)
+        .anyMatch(before ->
+            before.pathsUnder(InstalledLayout.DIST_INFO).stream()
+                .map(before::fingerprint)
+                .anyMatch(content::equalsIgnoringLineEndings));
   }
 
   private boolean equalsOld(VerificationFinding finding) {
@@ -103,9 +136,9 @@ final class PreviousFiles {
       // The archive omits a file of its source. Accept that if the old release omitted it too.
       String missingPath = toStablePath(current, finding);
       return oldOmissions.get().contains(missingPath)
-          // Also accept it if the old release lacked the file and no code can read it: it is in a
-          // directory such as `tests/`, or the package has no `.py` file.
-          || ((AuxiliaryFiles.isInAuxiliaryDirectory(missingPath)
+          // Also accept a new file if the old release omitted its whole directory, or if the
+          // package has no `.py` file that could miss it.
+          || ((wasDirectoryOmitted(missingPath, before)
                   || current.installed.paths().stream().noneMatch(file -> file.endsWith(".py")))
               && !before.hasFile(missingPath));
     }
@@ -128,6 +161,16 @@ final class PreviousFiles {
                             .filter(newContent ->
                                 current.source.stamps().explains(content, newContent)))
                     .isPresent()));
+  }
+
+  private boolean wasDirectoryOmitted(String path, FileTree before) {
+    return ArchiveMemberPaths.ancestorDirectories(path).stream()
+        .filter(directory ->
+            !directory.isEmpty()
+                && !before.hasDirectory(directory)
+                && !current.installed.hasDirectory(directory))
+        .anyMatch(directory ->
+            oldOmissions.get().stream().anyMatch(omitted -> omitted.startsWith(directory)));
   }
 
   /// Returns a path that identifies the finding's file in any release, such as

@@ -134,7 +134,7 @@ final class PreviousRelease {
   /// Whether the project pinned this release without hashes, and the update's uploader may have
   /// replaced its files since.
   boolean mayBeReplaced() {
-    return update.history().replaced().isPresent() && !isSettled();
+    return wasUsed() && !isSettled();
   }
 
   /// Whether these repositories were declared before an attacker could have taken over the index
@@ -201,6 +201,11 @@ final class PreviousRelease {
 
   Optional<Version> version() {
     return replaced.map(old -> old.release().version());
+  }
+
+  /// Whether the project has used this release. If not, asaman has picked it from the index.
+  boolean wasUsed() {
+    return update.history().replaced().isPresent();
   }
 
   RepositoryEvidence evidence() {
@@ -279,7 +284,10 @@ final class PreviousRelease {
         .findFirst()
         .or(() ->
             Optional.of(RepositoryClaims.NONE)
-                .filter(_ -> evidence() == RepositoryEvidence.IN_COMMENT || hasSource()));
+                .filter(_ ->
+                    evidence() == RepositoryEvidence.IN_COMMENT
+                        || evidence() == RepositoryEvidence.NOT_FOUND
+                        || hasSource()));
   }
 
   /// Returns the repositories that the locked sdist declares. Without an sdist, returns those of

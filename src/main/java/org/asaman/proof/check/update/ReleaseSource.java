@@ -41,6 +41,7 @@ final class ReleaseSource {
         new VersionStamps(
             release,
             commit.flatMap(CommitComparison::commitId),
+            differences().flatMap(ComparisonResult::declaredVersion),
             replacedVersions
                 + differences()
                     .flatMap(ComparisonResult::declaredVersion)

@@ -198,6 +198,14 @@ record RepositoryChanges(
     Set<Fact> facts = EnumSet.of(Fact.HAS_NO_COMMIT);
     Fact.CONFIGURED_REPOSITORY_IS_GONE.addIf(
         problem.repositoryNotFound() && selection.basis() == Basis.SETTINGS, facts);
+    Fact.REPOSITORY_HAS_VANISHED.addIf(
+        problem.repositoryNotFound()
+            && previous.wasUsed()
+            && (selection.basis() == Basis.PREVIOUS_RELEASE
+                || selection.basis() == Basis.SAME_OWNER)
+            && previous.evidence() != RepositoryEvidence.NOT_FOUND
+            && previous.evidence() != RepositoryEvidence.UNCONFIRMED,
+        facts);
     Fact.IS_FIRST_RELEASE.addIf(previous.version().isEmpty(), facts);
     Fact.HAS_NOTHING_TO_SEARCH.addIf(
         !current.has(ProblemReason.NO_COMMIT) && !current.has(ProblemReason.UNREADABLE), facts);

@@ -23,6 +23,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.SdistUse;
 import org.asaman.proof.result.Fact;
+import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.gate.FileTable;
@@ -131,9 +132,7 @@ final class SdistEvidence {
     UnexplainedFiles unexplained = differences.orElseThrow().unexplainedFiles();
     Set<String> inputs =
         hasMachineCode() ? compilerInputs.get().findLikelyInputs(reportedPaths) : Set.of();
-    boolean isBesideMachineCode =
-        wheelFiles.stream()
-            .anyMatch(file -> FileTable.findRow(file).reason() == Reason.MACHINE_CODE);
+    boolean isBesideMachineCode = hasUncheckedMachineCode(wheelFiles);
     List<Observation> files = new ArrayList<>();
     for (VerificationFinding finding : findings) {
       String path = finding.path();
@@ -155,9 +154,21 @@ final class SdistEvidence {
           && (!isInput || compilerInputs.get().wasCompiled())) {
         facts.addAll(previousFiles.get().describe(finding));
       }
+      // A file that may be Cython's output is the only one that a comparison leaves unchecked.
+      Fact.IS_BUILD_OUTPUT.addIf(
+          isInput
+              && !finding.existsInReference()
+              && AuxiliaryFiles.isCompiled(path)
+              && (finding.type() == FindingType.NOT_CHECKED || facts.contains(Fact.WAS_GENERATED)),
+          facts);
       files.add(toFile(finding, facts));
     }
     return List.copyOf(files);
+  }
+
+  static boolean hasUncheckedMachineCode(List<Observation> wheelFiles) {
+    return wheelFiles.stream()
+        .anyMatch(file -> FileTable.findRow(file).reason() == Reason.MACHINE_CODE);
   }
 
   /// Whether the file is part of a package, or is code or settings that a build may use.

@@ -20,6 +20,7 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.GitRepositoryConfig;
@@ -70,10 +71,12 @@ public final class UpdateCheck {
   /// @param repositories supplies the repository check, or throws a [MachineSetupException] if git
   ///   cannot run here
   /// @param builders supplies a builder for each Python; none if this run does not build
+  /// @param pythons supplies the installed Pythons, which compile a module to compare its bytecode
   public record Resources(
       PublishedDistributionFetcher fetcher,
       Supplier<GitRepositoryCheck> repositories,
       Supplier<List<PublishedWheelRebuilder>> builders,
+      Supplier<List<PythonInterpreter>> pythons,
       ProjectConfig config,
       GitRepositoryConfig repositoryConfig) {
     DiskCacheStore store() {
@@ -149,25 +152,33 @@ public final class UpdateCheck {
     List<UpdateCheckResult> results = new ArrayList<>();
     Supplier<UpdateIdentity> lockedRelease =
         new Lazy<>(() -> LockedReleaseHasher.hash(wheels, resources.fetcher().index()));
+    NewPinEvidence pin = new NewPinEvidence(wheels, resources.fetcher().index());
     permits.acquire();
     try {
       listener.onEvent(new ProgressEvent.Phase(subject, "compare"));
       for (PackageUpdate wheel : wheels) {
-        results.add(check(wheel, archives, lockedRelease));
+        results.add(check(wheel, archives, lockedRelease, pin));
         archives.files().closeSurplusWheels();
       }
     } finally {
       permits.release();
     }
     listener.onEvent(new ProgressEvent.Waiting(subject));
-    return results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
+    UpdateCheckResult result = results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
+    for (Observation aspect : pin.collect(result)) {
+      result = result.with(aspect);
+    }
+    return result;
   }
 
   private UpdateCheckResult check(
-      PackageUpdate update, ReleaseArchives archives, Supplier<UpdateIdentity> lockedRelease)
+      PackageUpdate update,
+      ReleaseArchives archives,
+      Supplier<UpdateIdentity> lockedRelease,
+      NewPinEvidence pin)
       throws InterruptedException {
     try {
-      return compare(update, archives, lockedRelease);
+      return compare(update, archives, lockedRelease, pin);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       // One broken file must not end the check of the other updates.
       Problem problem = VerificationErrorClassification.toReleaseProblem(update.release(), e);
@@ -185,17 +196,13 @@ public final class UpdateCheck {
   }
 
   private UpdateCheckResult compare(
-      PackageUpdate update, ReleaseArchives archives, Supplier<UpdateIdentity> lockedRelease)
+      PackageUpdate update,
+      ReleaseArchives archives,
+      Supplier<UpdateIdentity> lockedRelease,
+      NewPinEvidence pin)
       throws InterruptedException {
     PreviousRelease previous = new PreviousRelease(update, archives);
     SdistOrWheelWithGitBlobIds wheel = archives.files().open(update.fileName(), update.wheel());
-    FileTree installed = wheel.toInstalledLayout(update.name().release());
-    Tripwire tripwire =
-        new Tripwire(
-            update.release(),
-            installed,
-            () -> previous.toTripwireBaseline(installed),
-            path -> previous.hasSameFile(installed, path));
     RepositoryChanges repository = findCommit(update, wheel, previous, archives);
     ReleaseSource source =
         new ReleaseSource(
@@ -209,6 +216,13 @@ public final class UpdateCheck {
             Pattern.quote(previous.version().orElse(update.release().version()).toString()),
             archives);
     FileTracer tracer = source.trace(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT);
+    FileTree installed = tracer.withoutExplainedBytecode();
+    Tripwire tripwire =
+        new Tripwire(
+            update.release(),
+            installed,
+            () -> previous.toTripwireBaseline(installed),
+            path -> previous.hasSameFile(installed, path));
     List<Observation> facts =
         new ArrayList<>(
             new UpdateEvidence(
@@ -221,6 +235,7 @@ public final class UpdateCheck {
     Predicate<String> isCommitted = findCommittedFiles(facts, tracer)::contains;
     facts.addAll(describeNewBehavior(update, tripwire, tracer, isCommitted));
 
+    pin.search(tripwire);
     List<Observation> release = new ArrayList<>(repository.collect());
     release.addAll(new ReleaseEvidence(update, source, previous).collect(facts));
     if (repository.outage().isEmpty()) {

@@ -17,12 +17,10 @@ import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher;
 import org.asaman.proof.check.tripwire.Tripwire;
 import org.asaman.proof.compare.diff.LineAligner;
@@ -33,7 +31,6 @@ import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.ArchiveDifference;
-import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.GitRepositoryCheckResult.SourceRevision;
 import org.asaman.proof.result.Observation;
@@ -124,32 +121,18 @@ record UpdateDescriber(
         oldFiles
             .flatMap(files -> ExceptionTranslator.tryGet(() -> computeDiffs(files)))
             .orElse(Map.of()),
-        ExceptionTranslator.tryGet(this::findEqualPaths).orElse(Map.of()),
         comparison.result().problems().stream()
             .filter(problem -> problem.reason() == GitRepositoryCheckResult.ProblemReason.SUBMODULE)
             .findFirst());
   }
 
-  /// Returns a remark if the checked file was uploaded in the last week. Uses the file's own upload
-  /// time, because a wheel may be added to an old release.
+  /// Returns a remark if the checked file was uploaded in the last week.
   private Optional<UpdateRemark> findAge() {
-    return ExceptionTranslator.tryFind(() ->
-            fetcher().index().listFilesFromAllIndexes(update.name().name()).stream()
-                .filter(file ->
-                    file.filename().equals(update.fileName())
-                        && update.origin() == PackageUpdate.WheelOrigin.PUBLISHED)
-                .findFirst())
-        .orElse(update.source())
+    return update
+        .findOnIndex(fetcher().index())
         .uploadTime()
-        .map(time -> Duration.between(time, Instant.now()))
-        .filter(age -> age.compareTo(MAX_REPORTED_AGE) < 0)
-        .map(age ->
-            age.toHours() < 1
-                ? "less than an hour"
-                : age.toDays() < 2
-                    ? ProblemFormatter.pluralize(age.toHours(), "hour")
-                    : ProblemFormatter.pluralize(age.toDays(), "day"))
-        .map(age -> new UpdateRemark(Kind.RECENT, age));
+        .filter(Instant.now().minus(MAX_REPORTED_AGE)::isBefore)
+        .map(UpdateRemark::ofAge);
   }
 
   private PublishedDistributionFetcher fetcher() {
@@ -294,48 +277,6 @@ record UpdateDescriber(
   private Optional<SourceRevision> findPreviousSource() {
     return ExceptionTranslator.tryFind(previous::compareWithCommit)
         .flatMap(comparison -> comparison.result().source());
-  }
-
-  /// Finds the stopped files whose content the commit has at another path, as after a release job
-  /// has copied them. That only informs the reviewer, because a copy can run where the original
-  /// does not.
-  private Map<String, String> findEqualPaths() {
-    Map<String, String> equalPaths = new HashMap<>();
-    List<Observation> stops =
-        observations.stream()
-            .filter(file ->
-                file.has(Fact.DIFFERS) && FileTable.findRow(file).outcome() == Outcome.STOPPED)
-            .limit(MAX_DIFFS)
-            .toList();
-    Optional<String> commitId = tracer.source.commit().flatMap(CommitComparison::commitId);
-    if (stops.isEmpty() || commitId.isEmpty()) {
-      return equalPaths;
-    }
-    // The commit has the files that the release lacks or changes, and those that it leaves as is.
-    UnexplainedFiles unexplained = tracer.source.differences().orElseThrow().unexplainedFiles();
-    FileTracer source = tracer.source.sdist().orElse(tracer);
-    SdistOrWheelWithGitBlobIds compared = source.archive;
-    Map<String, String> commitBlobs = new TreeMap<>();
-    unexplained.commitEntries().forEach((path, entry) -> commitBlobs.put(path, entry.id()));
-    for (Observation stop : stops) {
-      SdistOrWheelWithGitBlobIds archive =
-          stop.archive().equals(update.fileName()) ? tracer.archive : compared;
-      String blob = archive.blobIds(commitId.get()).get(stop.path());
-      if (blob != null && archive.files().fingerprint(stop.path()).size() > 0) {
-        Stream.concat(
-                commitBlobs.entrySet().stream().filter(entry -> entry.getValue().equals(blob)),
-                compared.blobIds(commitId.get()).entrySet().stream()
-                    .filter(entry ->
-                        entry.getValue().equals(blob)
-                            && source.trace(entry.getKey()).fact() == Fact.EQUALS_COMMIT))
-            .map(Map.Entry::getKey)
-            .filter(path -> !path.equals(stop.path()))
-            .findFirst()
-            .ifPresent(
-                path -> stop.finding().ifPresent(finding -> equalPaths.put(finding.path(), path)));
-      }
-    }
-    return equalPaths;
   }
 
   /// Returns a diff against the previous release for each file that stops the update and is not in

@@ -105,7 +105,15 @@ final class UpdateEvidence {
   }
 
   private List<Observation> describeFiles() {
-    return tracer.listPaths().stream().map(this::describe).toList();
+    List<Observation> files = tracer.listPaths().stream().map(this::describe).toList();
+    return SdistEvidence.hasUncheckedMachineCode(files)
+        ? files.stream()
+            .map(file ->
+                file.has(Fact.IS_BUILD_OUTPUT)
+                    ? file.withAddedFacts(Set.of(Fact.BESIDE_MACHINE_CODE))
+                    : file)
+            .toList()
+        : files;
   }
 
   /// Collects the facts on one file, for `Gate.decideRelease`. The trace gives `DIFFERS` if neither
@@ -117,7 +125,18 @@ final class UpdateEvidence {
       // the compiler's input files instead.
       trace = new FileTracer.Trace(Fact.BUILT_FROM_COMMIT);
     }
+    Optional<VerificationFinding> newValue =
+        trace.fact() == Fact.MEETS_RULE ? findNewValue(path) : Optional.empty();
+    boolean isDocument = trace.finding().filter(FileTracer::isMetadataDocument).isPresent();
+    if (newValue.isPresent() || isDocument) {
+      // What asaman's own build writes is explained as long as the build's inputs are.
+      trace =
+          tracer.isBuilt && !sdist.hasReportedDifferences()
+              ? new FileTracer.Trace(Fact.BUILT_FROM_COMMIT)
+              : newValue.map(FileTracer.Trace::ofDifference).orElse(trace);
+    }
     Set<Fact> facts = EnumSet.of(trace.fact());
+    Fact.IS_BUILD_OUTPUT.addIf(newValue.isPresent() || isDocument, facts);
     Fact.UNCONFIRMED_REPOSITORY.addIf(!isRepositoryConfirmed, facts);
     Fact.UNREADABLE_MODULE.addIf(
         tracer.findInstalledPath(path).filter(unreadableModules::contains).isPresent(), facts);
@@ -130,8 +149,26 @@ final class UpdateEvidence {
         facts,
         trace.rule(),
         Optional.ofNullable(startupFiles.get(path))
+            .or(() -> newValue)
             .or(() -> tracer.trace(path).finding().map(finding -> toReported(finding, facts))),
         Optional.empty());
+  }
+
+  /// Returns a finding if a file that a rule explains has a value which neither the commit nor the
+  /// old release has.
+  private Optional<VerificationFinding> findNewValue(String path) {
+    return tracer.listFilledLines(path).stream()
+        .filter(line -> !previousFiles.hasLine(path, line))
+        .findFirst()
+        .map(line ->
+            FindingCollector.attachFingerprint(
+                VerificationFinding.of(FindingType.CHANGED_SINCE_COMMIT, path)
+                    .withMessageDetail(
+                        new VerificationFindingDetail.AddedLine(
+                            FindingCollector.sanitizeDetail(line))),
+                tracer.archive.files(),
+                tracer.findInstalledPath(path).orElse(path),
+                Optional.empty()));
   }
 
   private void describeDifference(VerificationFinding finding, Set<Fact> facts) {

@@ -17,9 +17,14 @@ import org.asaman.proof.result.VerificationFinding;
 /// so `LIMIT = 1.0` cannot become `LIMIT = 9.0` in release 9.0.
 ///
 /// @param commit the ID of the release's commit
+/// @param declaredVersion the version in the commit's build settings
 /// @param replacedVersions a regular expression for the old version numbers that the release job
 ///   may overwrite
-record VersionStamps(Release release, Optional<String> commit, String replacedVersions) {
+record VersionStamps(
+    Release release,
+    Optional<String> commit,
+    Optional<String> declaredVersion,
+    String replacedVersions) {
   static final String RULE_NAME = "own-version";
   static final String ANY_VERSION = "\\d[\\w.+!-]{0,40}";
 
@@ -41,7 +46,7 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
     // whole file then has the source's hash.
     String text = "\n" + files.readText(finding.path()) + "\n";
     for (ArchiveDifference line : finding.differences()) {
-      if (!isStamped(line.right(), line.left())) {
+      if (!isStamped(line.right(), line.left()) || isOtherVersion(finding.path(), line.right())) {
         return false;
       }
       text = text.replace("\n" + line.left() + "\n", "\n" + line.right() + "\n");
@@ -62,6 +67,18 @@ record VersionStamps(Release release, Optional<String> commit, String replacedVe
         : before.length == after.length
             && IntStream.range(0, after.length)
                 .allMatch(i -> before[i].equals(after[i]) || isStamped(before[i], after[i]));
+  }
+
+  /// Whether a committed module's line may be about another thing's version, such as a protocol's.
+  /// Unless the name is the package's own, the line must be at the top level and must not have the
+  /// old release's number by chance.
+  private boolean isOtherVersion(String path, String line) {
+    return path.endsWith(".py")
+        && !path.equals("setup.py")
+        && line.matches("(?i)\\W*(v|ver|release|tag|version)\\b.*")
+        && !line.matches(".*(" + DEVELOPMENT_VERSION + ").*")
+        && (Character.isWhitespace(line.charAt(0))
+            || declaredVersion.filter(line::contains).isEmpty());
   }
 
   private boolean isStamped(String before, String after) {

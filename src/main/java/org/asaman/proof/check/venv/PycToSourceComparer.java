@@ -1,28 +1,19 @@
 package org.asaman.proof.check.venv;
 
-import java.io.IOException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.resource.ClasspathResources;
+import org.asaman.proof.compare.BytecodeComparer;
 import org.asaman.proof.compare.filetree.DiskFileTree;
 import org.asaman.proof.input.venv.VirtualEnvironment;
 
 /// Compares the `.pyc` files in a virtual environment with their `.py` sources, without running any
 /// of the modules.
 record PycToSourceComparer(VirtualEnvironment environment) {
-  private static final Duration COMPILE_TIMEOUT = Duration.ofMinutes(5);
-
   private static final String PYCACHE_PREFIX_REGEX = "(.*/|)__pycache__/([^/]+)\\.cpython-3\\d+";
   private static final Pattern CPYTHON_PYC_PATTERN =
       Pattern.compile(PYCACHE_PREFIX_REGEX + "(?:\\.opt-\\d)?\\.pyc");
@@ -63,46 +54,14 @@ record PycToSourceComparer(VirtualEnvironment environment) {
         factsToProve.put(path, kind);
       }
     }
-    List<String> mismatches = recompile(List.copyOf(factsToProve.keySet()), python);
+    Map<String, String> sources = new LinkedHashMap<>();
+    factsToProve.keySet().forEach(path -> sources.put(path, findSourceFile(path).orElseThrow()));
+    List<String> mismatches =
+        BytecodeComparer.findMismatches(environment.realRoot(), sources, python);
     mismatches.forEach(factsToProve::remove);
     factsToProve.forEach((path, kind) -> {
       String _ = files.putFact(kind, path, "matches");
     });
     return mismatches;
-  }
-
-  /// Recompiles the source of each `.pyc` file, and returns the `.pyc` files that do not match the
-  /// result.
-  private List<String> recompile(List<String> pycPaths, PythonInterpreter python) {
-    if (pycPaths.isEmpty()) {
-      return List.of();
-    }
-    String pycAndSourcePaths =
-        pycPaths.stream()
-            .map(path -> path + "\0" + findSourceFile(path).orElseThrow() + "\0")
-            .collect(Collectors.joining());
-    String script = ClasspathResources.text("proof/check/installed/other_bytecode.py");
-    List<String> command =
-        List.of(python.binary().toString(), "-I", "-S", "-Wignore", "-c", script);
-    try {
-      ChildProcess.ProcessResult processResult =
-          new ChildProcess(
-                  command,
-                  python.hostLibraryPath().addTo(Map.of("LC_ALL", "C.UTF-8")),
-                  environment.realRoot(),
-                  pycAndSourcePaths,
-                  COMPILE_TIMEOUT)
-              .withResourceLimits()
-              .run();
-      if (processResult.exitCode() != 0) {
-        return pycPaths; // Valid bytecode would not crash the script, so report every file.
-      }
-      return Stream.of(processResult.stdout().split("\0")).filter(path -> !path.isEmpty()).toList();
-    } catch (TimeoutException _) {
-      // No file was verified, so report them all.
-      return pycPaths;
-    } catch (IOException e) {
-      throw AsamanException.unreadable(environment.root(), e);
-    }
   }
 }

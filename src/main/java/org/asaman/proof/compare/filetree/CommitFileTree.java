@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -186,6 +188,28 @@ public final class CommitFileTree implements FileTree {
   public boolean isPublishedUnchanged(String path) {
     return hasFile(path)
         && blobId(path).equals(publishedArchive.blobIds(gitTree.commit()).get(path));
+  }
+
+  /// Returns a path in the repository for each of these published files whose content the commit
+  /// has anywhere. Leaves out empty files.
+  public Map<String, String> findByContent(Collection<String> publishedPaths) {
+    Map<String, String> blobIds = publishedArchive.blobIds(gitTree.commit());
+    Map<String, List<String>> pathsByBlobId =
+        publishedPaths.stream()
+            .filter(path ->
+                blobIds.containsKey(path) && publishedArchive.files().fingerprint(path).size() > 0)
+            .collect(Collectors.groupingBy(path -> Objects.requireNonNull(blobIds.get(path))));
+    Map<String, String> found = new HashMap<>();
+    if (!pathsByBlobId.isEmpty()) {
+      Consumer<Entry> visitor =
+          entry ->
+              pathsByBlobId
+                  .getOrDefault(entry.id(), List.of())
+                  .forEach(path -> found.putIfAbsent(path, entry.path()));
+      entriesByPath.values().forEach(visitor);
+      gitTree.walk("", visitor);
+    }
+    return found;
   }
 
   /// Reads a UTF-8 file by its path from the repository root. Returns an empty string if the file

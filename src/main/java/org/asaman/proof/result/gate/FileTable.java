@@ -11,6 +11,7 @@ import static org.asaman.proof.result.Fact.HAD_MACHINE_CODE;
 import static org.asaman.proof.result.Fact.HAS_NO_EFFECT;
 import static org.asaman.proof.result.Fact.HIDES_MODULE;
 import static org.asaman.proof.result.Fact.IN_UNREAD_SUBMODULE;
+import static org.asaman.proof.result.Fact.IS_BUILD_OUTPUT;
 import static org.asaman.proof.result.Fact.IS_COPIED_TO_WHEEL;
 import static org.asaman.proof.result.Fact.LIKE_GENERATED_FILES;
 import static org.asaman.proof.result.Fact.MACHINE_CODE;
@@ -32,7 +33,7 @@ import java.util.List;
 import org.asaman.proof.result.Observation;
 
 /// Gives each file its verdict, by how it relates to its source and to the old release.
-/// docs/concepts/updates.md has the same table for users.
+/// docs/reference/update-results.md has the same table for users.
 ///
 /// The first row whose facts the file has decides. A file that fits no row stops as `unexplained`,
 /// as does a module with a line that its commit lacks. [Gate#decideRelease] then applies the user's
@@ -65,6 +66,7 @@ public final class FileTable {
           unchecked(Reason.MACHINE_CODE, MACHINE_CODE, HAD_MACHINE_CODE),
           stop(Reason.FIRST_MACHINE_CODE, MACHINE_CODE),
           unchecked(Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, UNUSED_SDIST_FILE),
+          unchecked(Reason.MACHINE_CODE_SOURCE, BESIDE_MACHINE_CODE, IS_BUILD_OUTPUT),
 
           // The commit seems to lack the files of an unread submodule. Match them here, so that the
           // rows below do not treat them as generated.

@@ -42,12 +42,15 @@ public enum Reason {
   OTHER_INDEX,
   HIDDEN_REQUIREMENT,
   UNPINNED_DEPENDENCY,
+  YANKED,
+  YOUNG,
   // The other reasons of wheels and runs.
   MATCHES,
   NOT_COUNTED,
   QUARANTINED,
   ALTERED,
   OTHER_INPUTS,
+  OTHER_SOURCE,
   UNCONFIRMED,
   WITHDRAWN,
   OTHER_INSTRUCTIONS,
@@ -59,6 +62,11 @@ public enum Reason {
   /// Returns true if the reason is that the publisher's release process generates the file.
   public boolean isGenerated() {
     return this == GENERATED || this == NEW_GENERATED;
+  }
+
+  /// Returns true if the reason is that the release has published machine code, as the old one had.
+  public boolean isAboutMachineCode() {
+    return this == MACHINE_CODE || this == MACHINE_CODE_SOURCE || this == UNREAD_WHEEL;
   }
 
   /// Returns true if a file with this reason can stop a run that builds the sdist, or is strict.

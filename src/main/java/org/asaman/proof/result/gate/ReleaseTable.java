@@ -1,5 +1,6 @@
 package org.asaman.proof.result.gate;
 
+import static org.asaman.proof.result.Fact.CAN_DO_NOTHING_NEW;
 import static org.asaman.proof.result.Fact.CHANGES_INDEX;
 import static org.asaman.proof.result.Fact.CHANGES_REPOSITORY;
 import static org.asaman.proof.result.Fact.CHECK_FAILED;
@@ -18,12 +19,15 @@ import static org.asaman.proof.result.Fact.HAS_OLDER_COMMIT;
 import static org.asaman.proof.result.Fact.HAS_PUBLISHED_MACHINE_CODE;
 import static org.asaman.proof.result.Fact.HOST_DID_NOT_ANSWER;
 import static org.asaman.proof.result.Fact.IS_FIRST_RELEASE;
+import static org.asaman.proof.result.Fact.IS_YANKED;
+import static org.asaman.proof.result.Fact.IS_YOUNG;
 import static org.asaman.proof.result.Fact.LOST_ATTESTATION;
 import static org.asaman.proof.result.Fact.LOST_SDIST;
 import static org.asaman.proof.result.Fact.NEEDS_UNPINNED_DEPENDENCY;
 import static org.asaman.proof.result.Fact.NO_FILE_IS_UNCHECKED;
 import static org.asaman.proof.result.Fact.NO_FILE_IS_UNEXPLAINED;
 import static org.asaman.proof.result.Fact.OLD_HAD_NO_COMMIT;
+import static org.asaman.proof.result.Fact.REPOSITORY_HAS_VANISHED;
 import static org.asaman.proof.result.Fact.SOURCE_IS_GONE;
 import static org.asaman.proof.result.Fact.UNCONFIRMED_REPOSITORY;
 import static org.asaman.proof.result.Fact.UNREAD_WHEEL;
@@ -36,7 +40,7 @@ import static org.asaman.proof.result.gate.Table.unchecked;
 import org.asaman.proof.result.gate.Table.WaivedBy;
 
 /// Gives a verdict on each aspect of a whole release, such as its repository or its attestation.
-/// docs/concepts/updates.md has the same table for users.
+/// docs/reference/update-results.md has the same table for users.
 public final class ReleaseTable {
   public static final Table TABLE =
       Table.of(
@@ -56,6 +60,7 @@ public final class ReleaseTable {
           // An uploader can prevent the comparison on purpose, so only the old release can excuse
           // that.
           stop(Reason.NO_COMMIT, CONFIGURED_REPOSITORY_IS_GONE),
+          stop(Reason.NO_COMMIT, REPOSITORY_HAS_VANISHED),
           unchecked(Reason.NO_COMMIT, HAS_NO_COMMIT, IS_FIRST_RELEASE, HAS_NOTHING_TO_SEARCH),
           unchecked(Reason.NO_COMMIT, HAS_NO_COMMIT, OLD_HAD_NO_COMMIT),
           stop(Reason.NO_COMMIT, HAS_NO_COMMIT),
@@ -79,7 +84,12 @@ public final class ReleaseTable {
           pass(Reason.COMMIT, LOST_ATTESTATION, NO_FILE_IS_UNCHECKED),
           stop(Reason.LOST_ATTESTATION, LOST_ATTESTATION),
           stop(Reason.OTHER_INDEX, CHANGES_INDEX),
-          stop(Reason.HIDDEN_REQUIREMENT, HAS_HIDDEN_REQUIREMENT));
+          stop(Reason.HIDDEN_REQUIREMENT, HAS_HIDDEN_REQUIREMENT),
+          stop(Reason.YANKED, IS_YANKED),
+
+          // Only time shows an attack that went through the repository.
+          pass(Reason.COMMIT, IS_YOUNG, CAN_DO_NOTHING_NEW, NO_FILE_IS_UNCHECKED),
+          stop(Reason.YOUNG, IS_YOUNG));
 
   private ReleaseTable() {}
 }

@@ -24,6 +24,7 @@ import static org.asaman.proof.result.Fact.LACKS_PATCH;
 import static org.asaman.proof.result.Fact.LACKS_PUBLISHED_FILES;
 import static org.asaman.proof.result.Fact.LACKS_QUORUM;
 import static org.asaman.proof.result.Fact.LOCK_IS_OUTDATED;
+import static org.asaman.proof.result.Fact.MOVES_TO_URL;
 import static org.asaman.proof.result.Fact.NEEDS_UNPINNED_DEPENDENCY;
 import static org.asaman.proof.result.Fact.OVERWRITES_MODULE;
 import static org.asaman.proof.result.Fact.SKIPPED_ONLINE_CHECKS;
@@ -50,7 +51,7 @@ public final class WheelTable {
           pass(Reason.MATCHES, HAS_REQUIRED_LEVEL).unless(LACKS_QUORUM),
           error(Reason.QUARANTINED, IS_QUARANTINED),
           unchecked(Reason.NOT_COUNTED, HAS_NOTHING_TO_COMPARE),
-
+          stop(Reason.OTHER_SOURCE, MOVES_TO_URL).onlyWaivedBy(WaivedBy.ACCEPTED_FINDING),
           // A new requirement that pins no release of an index has nothing to compare.
           unchecked(Reason.NOT_COUNTED, IS_UPDATE, IS_NO_RELEASE).ifStrict(Outcome.ERROR),
           unchecked(Reason.NOT_COUNTED, IS_UPDATE, IS_DIRECT_REFERENCE).ifStrict(Outcome.STOPPED),

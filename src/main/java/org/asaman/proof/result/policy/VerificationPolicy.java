@@ -65,7 +65,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   }
 
   public boolean checksUpdates() {
-    return config.isEnabled(BooleanVerificationSetting.CHECK_UPDATES);
+    return config.checksUpdates();
   }
 
   public VerificationRunResult evaluate(

@@ -159,6 +159,22 @@ final class WaiverKeys {
                 .withFindings(
                     seen.finding().map(VerificationFinding::escalateMinor).stream().toList())
                 .label());
+    if (seen.has(Fact.REPOSITORY_HAS_VANISHED)) {
+      // One entry covers the later releases too, as long as they keep the dead link.
+      AcceptedFinding.Subject link =
+          toSubject(
+              new GitRepositoryCheckResult.RepositoryProblem(ProblemReason.NO_REPOSITORY, ""),
+              comparison);
+      return Optional.of(
+          new WaiverKey(
+              Check.REPOSITORY,
+              link,
+              file.filename(),
+              Optional.empty(),
+              Optional.empty(),
+              results,
+              file.sha256()));
+    }
     boolean isAboutWheel =
         seen.finding().filter(finding -> finding.type() == FindingType.NEW_IN_UPDATE).isPresent();
     Check check = isAboutWheel ? Check.UPDATE : Check.REPOSITORY;

@@ -122,6 +122,8 @@ final class WheelFacts {
     Fact.GOT_NO_ANSWER.addIf(wheel.hasCause(VerificationResultCause.NO_ANSWER), facts);
     Fact.IS_NO_RELEASE.addIf(wheel.artifact().release().isEmpty() && !isDirect, facts);
     Fact.IS_DIRECT_REFERENCE.addIf(isDirect, facts);
+    Fact.MOVES_TO_URL.addIf(
+        isDirect && wheel.update().filter(UpdateCheckResult::movesToUrl).isPresent(), facts);
     Fact.IS_UPDATE.addIf(wheel.update().isPresent(), facts);
     Fact.IS_WITHDRAWN.addIf(wheel.isWithdrawn(), facts);
     Fact.HAS_NOTHING_TO_ACCEPT.addIf(

@@ -13,10 +13,13 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.Hint;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.GitRepositoryCheckResult;
+import org.asaman.proof.result.VerificationFinding;
+import org.asaman.proof.result.VerificationFindingDetail;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Gate;
 import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.gate.Reason;
 import org.asaman.proof.result.gate.Verdict;
 import org.asaman.proof.result.gate.WaiverKey;
 
@@ -44,6 +47,16 @@ public record WheelVerificationVerdict(
   /// Returns true if the wheel fails for something that asaman saw, and not merely for an error.
   public boolean isStopped() {
     return verdicts().anyMatch(verdict -> verdict.outcome() == Outcome.STOPPED);
+  }
+
+  /// Returns the wait of a young release, if nothing else keeps the wheel from passing.
+  public Optional<VerificationFindingDetail.Wait> findWait() {
+    List<Verdict> failures = verdicts().filter(Verdict::fails).toList();
+    return failures.stream()
+        .filter(_ -> failures.stream().allMatch(failure -> failure.reason() == Reason.YOUNG))
+        .flatMap(failure ->
+            failure.observation().finding().flatMap(VerificationFinding::findWait).stream())
+        .max(Comparator.comparing(VerificationFindingDetail.Wait::end));
   }
 
   /// Returns true if the wheel fails for a difference from its source, and not merely because it

@@ -92,7 +92,8 @@ for bytecode, source in zip(names[::2], names[1::2]):
     optimised = re.search(r"\.opt-(\d)\.pyc$", bytecode)
     try:
         code = compile(read(source), source, "exec", dont_inherit=True, optimize=int(optimised.group(1)) if optimised else 0)
-        same = Reader(read(bytecode)[16:]).value() == Reader(marshal.dumps(code)).value()
+        reader = Reader(read(bytecode)[16:])
+        same = reader.value() == Reader(marshal.dumps(code)).value() and reader.at == len(reader.data)
     except Exception:
         same = False
     if not same:

@@ -61,6 +61,7 @@ final class UpdateCheckFixture {
                   new PublishedDistributionFetcher(store, index),
                   repositories,
                   List::of,
+                  List::of,
                   ProjectConfig.NONE,
                   config))
           .run(

@@ -11,7 +11,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class VersionStampsTest {
   private static final VersionStamps STAMPS =
       new VersionStamps(
-          Release.parse("my-demo==9.0"), Optional.of("9d1f24b" + "0".repeat(33)), "1\\.0");
+          Release.parse("my-demo==9.0"),
+          Optional.of("9d1f24b" + "0".repeat(33)),
+          Optional.empty(),
+          "1\\.0");
 
   @ParameterizedTest
   @CsvSource(

@@ -79,7 +79,13 @@ final class GateTest {
       Observation... observations) {
     VerificationConfig config =
         new VerificationConfig(
-            Optional.empty(), Set.of(), false, allowed, GitRepositoryConfig.NONE, accepted);
+            Optional.empty(),
+            Set.of(),
+            false,
+            Optional.empty(),
+            allowed,
+            GitRepositoryConfig.NONE,
+            accepted);
     Map<Boolean, List<Observation>> byIsFile =
         Stream.of(observations).collect(Collectors.partitioningBy(seen -> !seen.path().isEmpty()));
     return new Gate(WHEEL, isStrict, Waiver.readAll(config, "demo"))

@@ -47,6 +47,8 @@ final class TableTest {
       stopped unexplained: DIFFERS HAD_MACHINE_CODE
       stopped first-machine-code: DIFFERS MACHINE_CODE
       unchecked machine-code-source: DIFFERS BESIDE_MACHINE_CODE UNUSED_SDIST_FILE
+      unchecked machine-code-source: DIFFERS BESIDE_MACHINE_CODE IS_BUILD_OUTPUT
+      stopped unexplained: DIFFERS IS_BUILD_OUTPUT
       stopped unread-submodule: DIFFERS IN_UNREAD_SUBMODULE WAS_GENERATED CAN_DO_NOTHING_NEW
       stopped unexplained: DIFFERS BESIDE_MACHINE_CODE WAS_GENERATED
       unchecked generated: DIFFERS WAS_GENERATED CAN_DO_NOTHING_NEW
@@ -67,6 +69,7 @@ final class TableTest {
       stopped other-repository: CHANGES_REPOSITORY NO_FILE_IS_UNCHECKED
       unchecked unconfirmed-repository: UNCONFIRMED_REPOSITORY
       stopped no-commit: HAS_NO_COMMIT CONFIGURED_REPOSITORY_IS_GONE OLD_HAD_NO_COMMIT
+      stopped no-commit: HAS_NO_COMMIT REPOSITORY_HAS_VANISHED OLD_HAD_NO_COMMIT
       unchecked no-commit: HAS_NO_COMMIT IS_FIRST_RELEASE HAS_NOTHING_TO_SEARCH
       stopped no-commit: HAS_NO_COMMIT IS_FIRST_RELEASE
       stopped no-commit: HAS_NO_COMMIT HAS_NOTHING_TO_SEARCH
@@ -87,6 +90,12 @@ final class TableTest {
       stopped lost-attestation: LOST_ATTESTATION
       stopped other-index: CHANGES_INDEX NO_FILE_IS_UNCHECKED
       stopped hidden-requirement: HAS_HIDDEN_REQUIREMENT NO_FILE_IS_UNCHECKED
+      stopped yanked: IS_YANKED NO_FILE_IS_UNCHECKED
+      passed commit: IS_YOUNG CAN_DO_NOTHING_NEW NO_FILE_IS_UNCHECKED
+      stopped unexplained: CAN_DO_NOTHING_NEW NO_FILE_IS_UNCHECKED
+      stopped young: IS_YOUNG CAN_DO_NOTHING_NEW
+      stopped young: IS_YOUNG NO_FILE_IS_UNCHECKED
+      stopped unexplained: NO_FILE_IS_UNCHECKED
       """;
 
   private static final String WHEELS =
@@ -98,6 +107,7 @@ final class TableTest {
       stopped unconfirmed: HAS_REQUIRED_LEVEL LACKS_QUORUM
       error quarantined: IS_QUARANTINED HAS_NOTHING_TO_COMPARE
       unchecked not-counted: HAS_NOTHING_TO_COMPARE HAS_NOTHING_TO_ACCEPT
+      stopped other-source: IS_UPDATE IS_DIRECT_REFERENCE MOVES_TO_URL
       unchecked not-counted: IS_UPDATE IS_NO_RELEASE HAS_NOTHING_TO_ACCEPT
       unchecked not-counted: IS_UPDATE IS_DIRECT_REFERENCE
       stopped unexplained: IS_UPDATE DIFFERS
@@ -200,7 +210,7 @@ final class TableTest {
   @MethodSource("documentedTables")
   void hasTheRowsOfTheManualInTheSameOrder(Table table, String heading) throws IOException {
     String section =
-        Files.readString(Path.of("docs/concepts/updates.md"))
+        Files.readString(Path.of("docs/reference/update-results.md"))
             .split("\\| " + heading + " \\|", 2)[1]
             .split("\n\n", 2)[0];
     List<String> documented =

@@ -1,0 +1,90 @@
+package org.asaman.sync.update;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.input.ProjectDifference;
+import org.asaman.proof.result.PackageChange;
+import org.asaman.proof.result.UpdateCheckResult;
+import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.VerifiedFileIndex;
+
+/// Describes the packages from git or a URL that a change brings. The check of updates has nothing
+/// to compare them with, so only a move to such a source stops.
+public final class DirectReferenceCheck {
+  private DirectReferenceCheck() {}
+
+  /// Returns a verdict on each such wheel that a sync adds. A project's first sync has none.
+  static VerificationRunResult run(SyncPlan plan, DiskCacheStore store) {
+    VerifiedFileIndex listed = plan.project().listed();
+    List<RequirementLine> lines =
+        listLines(plan.wheels().stream().filter(plan::addsWheel).toList());
+    List<RequirementLine> before =
+        Optional.of(plan.project())
+            .filter(_ -> !lines.isEmpty())
+            .flatMap(project -> SyncRevision.ofHead(project, store))
+            .flatMap(head -> head.findLastHashChange(store))
+            .map(SyncRevision::lines)
+            .orElse(List.of());
+    if (lines.isEmpty() || (before.isEmpty() && listed.hashes().isEmpty())) {
+      return new VerificationRunResult(List.of(), VerificationScope.NONE);
+    }
+    ProjectDifference difference = ProjectDifference.between(before, lines);
+    VerificationPolicy policy = plan.request().readPolicy();
+    VerificationPolicy lenient =
+        new VerificationPolicy(WheelMatchLevel.COMPILED, VerificationConfig.NONE);
+    // The last sync may be uncommitted. Only a release from an index has a check comment.
+    Predicate<RequirementLine> wasFromIndex =
+        line ->
+            listed.checkComments().keySet().stream()
+                .anyMatch(release -> line.project().equals(Optional.of(release.name())));
+    return new VerificationRunResult(
+        lines.stream()
+            .map(line ->
+                policy.checksUpdates() && (difference.movesToUrl(line) || wasFromIndex.test(line))
+                    ? policy.evaluate(toResult(line, /* isMove= */ true))
+                    : lenient.evaluate(toResult(line, /* isMove= */ false)))
+            .toList(),
+        VerificationScope.NONE.withChanges(
+            difference.listChanges().stream()
+                .filter(change -> change.kind() != PackageChange.Kind.REMOVED)
+                .toList()));
+  }
+
+  /// Returns a result for each wheel whose package has moved to git or a URL since `before`.
+  public static List<WheelVerificationResult> findMoves(
+      List<PlannedWheel> wheels, List<RequirementLine> before) {
+    List<RequirementLine> lines = listLines(wheels);
+    return lines.stream()
+        .filter(ProjectDifference.between(before, lines)::movesToUrl)
+        .map(line -> toResult(line, /* isMove= */ true))
+        .toList();
+  }
+
+  private static List<RequirementLine> listLines(List<PlannedWheel> wheels) {
+    return wheels.stream()
+        .map(PlannedWheel::line)
+        .filter(line -> line.project().isPresent() && ProjectDifference.findUrl(line).isPresent())
+        .distinct()
+        .toList();
+  }
+
+  private static WheelVerificationResult toResult(RequirementLine line, boolean isMove) {
+    return WheelVerificationResult.ofDirectReference(
+            line.project().orElseThrow(),
+            PackageManagerBuildConfig.exactVersion(line),
+            new DependencyUrlOrPath(ProjectDifference.findUrl(line).orElseThrow()))
+        .withUpdate(UpdateCheckResult.ofUnpinned(isMove));
+  }
+}
