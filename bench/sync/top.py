@@ -30,6 +30,7 @@ from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass, field
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -74,7 +75,11 @@ class Result:
 
 
 def find_newest_release(index_url: str, name: str) -> Result:
-    """Returns the newest final release that allows the Python under test. Takes a pre-release if the project has no other."""
+    """Returns the newest final release that allows the Python under test, and is too old to wait.
+
+    Takes a pre-release if the project has no other.
+    """
+    cutoff = (datetime.now(UTC) - timedelta(days=3)).isoformat()
     request = urllib.request.Request(f"{index_url.rstrip('/')}/{name}/", headers={"Accept": "application/vnd.pypi.simple.v1+json"})
     with urllib.request.urlopen(request) as response:
         files = json.load(response)["files"]
@@ -82,7 +87,8 @@ def find_newest_release(index_url: str, name: str) -> Result:
     for file in files:
         try:
             parse = parse_wheel_filename if file["filename"].endswith(".whl") else parse_sdist_filename
-            if not file.get("yanked") and f"{PYTHON}.0" in SpecifierSet(file.get("requires-python") or ""):
+            is_fit = not file.get("yanked") and (file.get("upload-time") or "") < cutoff
+            if is_fit and f"{PYTHON}.0" in SpecifierSet(file.get("requires-python") or ""):
                 hashes_by_version.setdefault(parse(file["filename"])[1], {})[file["filename"]] = file["hashes"]["sha256"]
         except ValueError:  # Old releases have eggs and invalid versions.
             continue

@@ -184,7 +184,7 @@ public final class PipConfiguration {
             options.extraIndexes().stream(), defaultIndexes(options, publicIndex).stream().skip(1))
         .filter(index -> index.equals(publicIndex.get()))
         .forEach(indexes::add);
-    return indexes;
+    return List.copyOf(indexes);
   }
 
   /// Returns the indexes for packages that would normally come from PyPI: `--index-url` if given,

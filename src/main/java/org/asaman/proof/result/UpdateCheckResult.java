@@ -71,21 +71,28 @@ public record UpdateCheckResult(
 
   /// Returns a copy with one more observation on the release as a whole.
   public UpdateCheckResult with(Observation aspect) {
-    return copyWith(union(release, List.of(aspect)), coversQuickCheck, description);
+    return copyWith(files, union(release, List.of(aspect)), coversQuickCheck, description);
+  }
+
+  public UpdateCheckResult withFiles(List<Observation> files) {
+    return copyWith(files, release, coversQuickCheck, description);
   }
 
   public UpdateCheckResult with(UpdateRemark remark) {
-    return copyWith(release, coversQuickCheck, description.with(remark));
+    return copyWith(files, release, coversQuickCheck, description.with(remark));
   }
 
   /// Returns a copy with `coversQuickCheck` set, so that it overrides the comparison of the wheel
   /// with its sdist. The flag stays false if no file of the update was checked.
   public UpdateCheckResult coveringQuickCheck() {
-    return copyWith(release, !files.isEmpty(), description);
+    return copyWith(files, release, !files.isEmpty(), description);
   }
 
   private UpdateCheckResult copyWith(
-      List<Observation> release, boolean coversQuickCheck, UpdateDescription description) {
+      List<Observation> files,
+      List<Observation> release,
+      boolean coversQuickCheck,
+      UpdateDescription description) {
     return new UpdateCheckResult(
         previous,
         comparison,

@@ -6,78 +6,15 @@ import static org.asaman.proof.check.update.HostedPackageFixture.MARKER;
 import static org.asaman.proof.check.update.HostedPackageFixture.REAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
-import org.asaman.sync.verifiedfile.TestWheelWriter;
-import org.asaman.testing.CliTestRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Tests the reason that `asaman review` gives each file, and so the evidence behind each fact.
-final class UpdateReasonsTest extends ReviewWithoutSettingsTestBase {
-  private static final String LINUX = "py3-none-linux_x86_64";
-  private static final String WINDOWS = "py3-none-win_amd64";
-  private static final String BINARY = "\u007fELF\2\1\1" + "\0".repeat(99);
-  private static final String PRINT = "print(1)\n";
-
-  /// The row of the last review.
-  private JsonNode row;
-
-  private Upload commit(String version) throws Exception {
-    return demo.release(version).commitTo(REAL);
-  }
-
-  /// Returns a release whose commit has the package `pkg`, with more files as path and text.
-  private Upload commitPackage(String version, String... files) throws Exception {
-    Upload upload =
-        demo.release(version).append("pkg/__init__.py", "").withWheelFile("pkg/__init__.py", "");
-    for (int i = 0; i < files.length; i += 2) {
-      upload.append(files[i], files[i + 1]).withWheelFile(files[i], files[i + 1]);
-    }
-    return upload.commitTo(REAL);
-  }
-
-  private Upload uploadAndStart(Upload old) throws Exception {
-    project.lock(old.upload());
-    project.commit();
-    return old;
-  }
-
-  private void addHash(Path file) throws IOException {
-    project.replace("requirements.txt", "\n", " --hash=" + TestWheelWriter.hash(file) + "\n");
-  }
-
-  /// Reviews the lock, and returns a text such as `demo/a.py generated` for each file that did not
-  /// simply match the commit. The path of an sdist's file starts with `sdist:`.
-  private List<String> review(String result) throws IOException {
-    CliTestRunner.Result output = runReview("--format", "json");
-    row = JsonMapper.shared().readTree(output.out()).path("updates").path(0);
-    assertThat(row.path("result").asString())
-        .as(() -> runReview("-v").toString())
-        .isEqualTo(result);
-    assertThat(output.exitCode()).isEqualTo(result.equals("stopped") ? 1 : 0);
-    List<String> reasons = new ArrayList<>();
-    for (JsonNode file : row.path("files")) {
-      reasons.add(
-          (file.path("archive").asString().endsWith(".tar.gz") ? "sdist:" : "")
-              + (file.path("path").asString() + " " + file.path("reason").asString()).strip());
-    }
-    return reasons;
-  }
-
-  private List<String> review(Upload update, String result) throws IOException {
-    project.lock(update.upload());
-    return review(result);
-  }
-
+final class UpdateReasonsTest extends UpdateReasonsTestBase {
   @Test
   void givesEveryFileOfAnHonestUpdateAReason() throws Exception {
     uploadAndStart(commit("1.0"));
@@ -304,15 +241,6 @@ final class UpdateReasonsTest extends ReviewWithoutSettingsTestBase {
                 commitPackage("9.1", files).withWheelFile("pkg/b.py", "revision = ''\n" + MARKER),
                 "stopped"))
         .contains("pkg/b.py unexplained");
-  }
-
-  private Upload compiled(String version, String source) throws Exception {
-    return demo.release(version)
-        .wheelFor(LINUX)
-        .append("fast.c", source)
-        .append("demo.py", "")
-        .commitTo(REAL)
-        .withWheelFile("_fast.so", BINARY + version);
   }
 
   @Test

@@ -208,7 +208,8 @@ public record BranchCommitMatcher(
   private boolean followsBaseline(CandidateCommit candidate) {
     return baseline.stream()
         .allMatch(old ->
-            old.compare(finder.gitClone(), finder.refs(), candidate.commit(), /* isTagged= */ false)
+            old.compare(
+                    finder.gitClone(), finder.refs(), candidate.commit(), /* isOwnCommit= */ false)
                 == ReleaseBaseline.Order.FOLLOWS);
   }
 }

@@ -27,15 +27,16 @@ public record ReleaseBaseline(
   /// Returns whether the `update` commit is older than this release's commit.
   ///
   /// A commit is newer if it descends from this one. If this release came from a maintenance
-  /// branch, `update` has only copies of its fixes, so the repository's tag must then vouch for it.
-  /// An uploader can pick any commit, but cannot tag it.
+  /// branch, `update` has only copies of its fixes, so the repository must then vouch for it. An
+  /// uploader can pick any commit, but cannot tag or edit it.
   ///
-  /// @param isTagged whether `update` has the tag of its release
-  public Order compare(CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isTagged) {
+  /// @param isOwnCommit whether `update` has the tag of its release, or declares its version
+  public Order compare(
+      CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isOwnCommit) {
     List<GitRefs.Ref> tags = new ReleaseGitTagMatcher(release).findMatchingTags(refs.tags());
     // Fast path that avoids downloading the old sdist: the update's commit descends from the old
     // release's tags, and is dated after its upload.
-    if (isTagged
+    if (isOwnCommit
         && uploadTime.filter(update.time()::isAfter).isPresent()
         && !tags.isEmpty()
         && tags.stream()
@@ -47,7 +48,7 @@ public record ReleaseBaseline(
     return findCommit(gitClone, tags)
         .map(old ->
             gitClone.isAncestor(old.id(), update.id())
-                    || (isTagged
+                    || (isOwnCommit
                         && !update.time().isBefore(old.time())
                         && !gitClone.mayBeAncestor(update.id(), old.id()))
                 ? Order.FOLLOWS

@@ -17,6 +17,7 @@ import org.asaman.proof.compare.filetree.FileTree;
 final class AllowGzipCompressionRule implements HarmlessDifferenceRule {
   private static final Pattern TEXT_DATA_PATH_PATTERN =
       Pattern.compile("(?s)(?!.*(?i:dist|egg)-info/).*\\.(json|txt|csv|tsv|xml)");
+  private static final int MAX_DATA_BYTES = 32 << 20;
   private static final int GZIP_FLAG_FNAME = 8;
   private static final int GZIP_HEADER_BYTES = 10;
 
@@ -29,7 +30,7 @@ final class AllowGzipCompressionRule implements HarmlessDifferenceRule {
               || (trees.isMissing(uncompressedPath)
                   && isTextDataFile(trees.expected, uncompressedPath)))
           && decompressesTo(
-              trees.published, gzipPath, trees.expected.fingerprint(uncompressedPath));
+              trees.published, gzipPath, fingerprintInFull(trees.expected, uncompressedPath));
     }
     return trees.isAdded(uncompressedPath)
         && trees.isMissing(gzipPath)
@@ -42,6 +43,14 @@ final class AllowGzipCompressionRule implements HarmlessDifferenceRule {
     return trees
         .findSourcePath(path.replaceFirst("\\.gz$", ""))
         .or(() -> trees.findSourcePath(path + ".gz"));
+  }
+
+  /// A commit's own fingerprint of a large file is only a placeholder.
+  private static FileContentFingerprint fingerprintInFull(FileTree tree, String path) {
+    FileContentFingerprint known = tree.fingerprint(path);
+    return known.size() > FileTree.MAX_CONTENT_BYTES
+        ? tree.readBytes(path, MAX_DATA_BYTES).map(FileContentFingerprint::of).orElse(known)
+        : known;
   }
 
   private static boolean isTextDataFile(FileTree tree, String path) {

@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.BranchCommitMatcher;
@@ -150,17 +151,27 @@ record CommitComparison(
   ReleaseBaseline.Order compareWith(ReleaseBaseline baseline) {
     CachedGitClone clone = openClone();
     GitRefs refs = clone.refs();
-    boolean isTagged =
+    boolean isOwnCommit =
         result
-            .source()
-            .orElseThrow()
-            .tag()
-            .filter(new ReleaseGitTagMatcher(release)::mayBeOwnTag)
-            .isPresent();
+                .source()
+                .orElseThrow()
+                .tag()
+                .filter(new ReleaseGitTagMatcher(release)::mayBeOwnTag)
+                .isPresent()
+            || declaresVersion();
     return commitId()
         .flatMap(clone::findCommit)
-        .map(commit -> baseline.compare(clone, refs, commit, isTagged))
+        .map(commit -> baseline.compare(clone, refs, commit, isOwnCommit))
         .orElse(ReleaseBaseline.Order.UNKNOWN);
+  }
+
+  /// Whether the commit itself declares the release's version.
+  boolean declaresVersion() {
+    return differences()
+        .flatMap(ComparisonResult::declaredVersion)
+        .flatMap(Version::tryParse)
+        .filter(release.version()::equals)
+        .isPresent();
   }
 
   private static Optional<List<String>> commitKey(GitRepositoryCheckResult result) {

@@ -43,6 +43,11 @@ record GeneratedData(
   /// Matches the start of a template tag, whose content a template engine may run as Python code.
   private static final Pattern TEMPLATE_PATTERN = Pattern.compile("\\{[{%]|<%|\\$\\{");
 
+  /// Matches a line that only loads a script or a style sheet from the same server.
+  private static final Pattern ASSET_LINE_PATTERN =
+      Pattern.compile(
+          "(?m)^[ \\t]*+<(script|link)(?: [\\w-]++(?:=\"/?[\\w.@-][\\w./@-]*+\")?){1,9} ?/?>(?:</script>)?\\r?\\n");
+
   static GeneratedData of(FileTree installed, Stream<String> generatedPaths) {
     SortedMap<String, Optional<AssetKind>> kinds = new TreeMap<>();
     generatedPaths.forEach(path -> kinds.put(path, findKind(installed, path)));
@@ -59,6 +64,9 @@ record GeneratedData(
   /// import, builtin or attribute. Any other file must be of the same kind or a weaker one, and a
   /// pickle must load no new class or function.
   static boolean canDoNothingNew(FileTree update, FileTree old, String path) {
+    if (path.endsWith(".html") && loadsOnlyOtherAssets(update, old, path)) {
+      return true;
+    }
     return FileKind.of(path) == FileKind.MODULE
         ? ModuleNames.usesOnlyOldNames(update, old, path)
         : findKind(old, path)
@@ -67,6 +75,20 @@ record GeneratedData(
                 kind != AssetKind.PICKLE
                     || listGlobals(old, path).containsAll(listGlobals(update, path)))
             .isPresent();
+  }
+
+  /// Whether a page differs only in the files that it loads, and loaded a script before too. Even
+  /// if it is a template, no code in it has then changed.
+  private static boolean loadsOnlyOtherAssets(FileTree update, FileTree old, String path) {
+    String before = old.readText(path);
+    return ASSET_LINE_PATTERN
+            .matcher(before)
+            .results()
+            .anyMatch(line -> line.group(1).equals("script"))
+        && ASSET_LINE_PATTERN
+            .matcher(before)
+            .replaceAll("")
+            .equals(ASSET_LINE_PATTERN.matcher(update.readText(path)).replaceAll(""));
   }
 
   private static Set<String> listGlobals(FileTree files, String pickle) {

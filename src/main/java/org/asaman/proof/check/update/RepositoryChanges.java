@@ -9,7 +9,6 @@ import java.util.Set;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
-import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
 import org.asaman.proof.check.repository.ReleaseGitTagMatcher;
 import org.asaman.proof.check.repository.RepositoryClaims;
@@ -68,10 +67,8 @@ record RepositoryChanges(
   boolean continuesProject() throws InterruptedException {
     SourceRevision source =
         current.result().source().filter(found -> found.branch().isPresent()).orElse(null);
-    ComparisonResult comparison =
-        current.differences().filter(ComparisonResult::declaresProject).orElse(null);
     if (source == null
-        || comparison == null
+        || current.differences().filter(ComparisonResult::declaresProject).isEmpty()
         || (source
                 .tag()
                 .filter(tag ->
@@ -79,11 +76,7 @@ record RepositoryChanges(
                         .isOwnTag(tag, source.subdirectory().isEmpty()))
                 .isEmpty()
             && source.urlSource() != RepositoryUrlSource.ATTESTATION
-            && comparison
-                .declaredVersion()
-                .flatMap(Version::tryParse)
-                .filter(current.release().version()::equals)
-                .isEmpty())) {
+            && !current.declaresVersion())) {
       return false;
     }
     Optional<Instant> time = current.readCommitTime();

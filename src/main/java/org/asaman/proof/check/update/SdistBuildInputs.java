@@ -2,6 +2,7 @@ package org.asaman.proof.check.update;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -9,6 +10,7 @@ import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.FileTree;
 
@@ -79,6 +81,28 @@ final class SdistBuildInputs {
                     .noneMatch(
                         settings -> settings.contains(name) || settings.contains("cmdclass")))
         .isPresent();
+  }
+
+  /// Returns a test for the modules of an sdist that its build neither installs nor starts from,
+  /// such as examples. No module passes it if the build settings leave that open.
+  static Predicate<String> findUnusedModules(FileTracer sdist) {
+    return ExceptionTranslator.tryGet(
+            () -> StaticallyAnalyzedProject.analyze(sdist.installed, sdist.source.release()))
+        .filter(project ->
+            !project.predictedContents().isLayoutGuessed()
+                && !project.pyproject().tableOrEmpty("build-system").has("backend-path")
+                && !project.buildScripts().importsProjectCode())
+        .<Predicate<String>>map(project -> {
+          PredictedWheelContents plan = project.predictedContents();
+          Set<String> installed =
+              Set.copyOf(plan.toInstalledTree(sdist.installed).originalPaths().values());
+          return path ->
+              path.contains("/")
+                  && !project.buildScripts().entryScripts().contains(path)
+                  && !installed.contains(path)
+                  && !plan.isSourcePathInPackage(path);
+        })
+        .orElse(_ -> false);
   }
 
   private static boolean isInput(FileTree sdist, String path) {

@@ -154,19 +154,33 @@ final class SdistEvidence {
           && (!isInput || compilerInputs.get().wasCompiled())) {
         facts.addAll(previousFiles.get().describe(finding));
       }
-      // A file that may be Cython's output is the only one that a comparison leaves unchecked.
-      Fact.IS_BUILD_OUTPUT.addIf(
-          isInput
-              && !finding.existsInReference()
-              && AuxiliaryFiles.isCompiled(path)
-              && (finding.type() == FindingType.NOT_CHECKED || facts.contains(Fact.WAS_GENERATED)),
-          facts);
+      Fact.IS_BUILD_OUTPUT.addIf(isInput && isGeneratedInput(finding, facts), facts);
       files.add(toFile(finding, facts));
     }
     return List.copyOf(files);
   }
 
-  static boolean hasUncheckedMachineCode(List<Observation> wheelFiles) {
+  /// Whether a file of an sdist is compiler input that the release process has generated. A file
+  /// that may be Cython's output is the only one that a comparison leaves unchecked.
+  static boolean isGeneratedInput(VerificationFinding finding, Set<Fact> facts) {
+    return !finding.existsInReference()
+        && AuxiliaryFiles.isCompiled(finding.path())
+        && (finding.type() == FindingType.NOT_CHECKED || facts.contains(Fact.WAS_GENERATED));
+  }
+
+  /// Marks the output of builds, if some of the files are unchecked machine code.
+  static List<Observation> markBesideMachineCode(List<Observation> files) {
+    return hasUncheckedMachineCode(files)
+        ? files.stream()
+            .map(file ->
+                file.has(Fact.IS_BUILD_OUTPUT)
+                    ? file.withAddedFacts(Set.of(Fact.BESIDE_MACHINE_CODE))
+                    : file)
+            .toList()
+        : files;
+  }
+
+  private static boolean hasUncheckedMachineCode(List<Observation> wheelFiles) {
     return wheelFiles.stream()
         .anyMatch(file -> FileTable.findRow(file).reason() == Reason.MACHINE_CODE);
   }

@@ -165,6 +165,7 @@ public final class UpdateCheck {
     }
     listener.onEvent(new ProgressEvent.Waiting(subject));
     UpdateCheckResult result = results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
+    result = result.withFiles(SdistEvidence.markBesideMachineCode(result.files()));
     for (Observation aspect : pin.collect(result)) {
       result = result.with(aspect);
     }
@@ -320,7 +321,13 @@ public final class UpdateCheck {
   /// must accept each such finding separately.
   private static List<Observation> describeNewBehavior(
       PackageUpdate update, Tripwire tripwire, FileTracer tracer, Predicate<String> isCommitted) {
-    List<VerificationFinding> stops = tripwire.findStops(isCommitted);
+    Supplier<Predicate<String>> isUnused =
+        new Lazy<>(() -> SdistBuildInputs.findUnusedModules(tracer));
+    List<VerificationFinding> stops =
+        tripwire.findStops(
+            isCommitted,
+            path ->
+                !tracer.archive.isWheel() && isCommitted.test(path) && isUnused.get().test(path));
     if (!stops.isEmpty()
         && !update.build().patchedFiles().isEmpty()
         && tracer.source.sdist().isPresent()) {

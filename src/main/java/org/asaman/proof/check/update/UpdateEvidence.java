@@ -105,15 +105,8 @@ final class UpdateEvidence {
   }
 
   private List<Observation> describeFiles() {
-    List<Observation> files = tracer.listPaths().stream().map(this::describe).toList();
-    return SdistEvidence.hasUncheckedMachineCode(files)
-        ? files.stream()
-            .map(file ->
-                file.has(Fact.IS_BUILD_OUTPUT)
-                    ? file.withAddedFacts(Set.of(Fact.BESIDE_MACHINE_CODE))
-                    : file)
-            .toList()
-        : files;
+    return SdistEvidence.markBesideMachineCode(
+        tracer.listPaths().stream().map(this::describe).toList());
   }
 
   /// Collects the facts on one file, for `Gate.decideRelease`. The trace gives `DIFFERS` if neither
@@ -183,6 +176,8 @@ final class UpdateEvidence {
             .isPresent()) {
       facts.addAll(previousFiles.describe(finding));
     }
+    Fact.IS_BUILD_OUTPUT.addIf(
+        !tracer.archive.isWheel() && SdistEvidence.isGeneratedInput(finding, facts), facts);
     Fact.MACHINE_CODE.addIf(isBinary && FileTracer.isAboutContent(finding), facts);
     Fact.HAD_MACHINE_CODE.addIf(isBinary && previous.hadMachineCode(source.hasCommit()), facts);
     // mypyc and Cython compile `a.py` to an extension module `a.so`, so an expected extension

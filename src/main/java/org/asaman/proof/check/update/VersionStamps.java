@@ -85,6 +85,11 @@ record VersionStamps(
     if (before.length() + after.length() > 2 * MAX_LINE_CHARS) {
       return false;
     }
+    if (before.matches("# *__version__\\b.*")
+        && after.matches(
+            "__version__ = ([\"'])" + Pattern.quote(release.version().toString()) + "\\1")) {
+      return true;
+    }
     String ownName = release.name().value().replace("-", "[-_.]");
     Matcher stamps =
         Pattern.compile(

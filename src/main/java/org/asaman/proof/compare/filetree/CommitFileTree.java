@@ -375,7 +375,7 @@ public final class CommitFileTree implements FileTree {
   @Override
   public Optional<byte[]> readBytes(String path, int maxBytes) {
     return Optional.ofNullable(entriesByPath.get(path))
-        .flatMap(entry -> readEntry(entry, Math.min(maxBytes, MAX_CONTENT_BYTES)));
+        .flatMap(entry -> readEntry(entry, maxBytes));
   }
 
   private Optional<byte[]> readEntry(Entry entry, int maxBytes) {

@@ -532,6 +532,41 @@ final class TripwireTest {
     assertThat(describeStops("", DEF + "def now(g): g()\n" + harmless + "now(f)")).hasSize(1);
   }
 
+  @Test
+  void startsFromWhatRunsWhenPythonStarts() {
+    String hook = "--- demo/hook.py\nimport os\ndef run(): %s\n";
+    for (String start :
+        List.of("--- a.pth\nimport demo.hook; demo.hook.run()\n", "--- a.start\ndemo.hook:run\n")) {
+      assertThat(
+              describeStops(
+                  hook.formatted("pass") + start, hook.formatted("os.system('true')") + start))
+          .singleElement()
+          .asString()
+          .contains("starting Python now starts a process");
+    }
+    assertThat(describeStops(hook.formatted("pass"), hook.formatted("os.system('true')")))
+        .isEmpty();
+  }
+
+  @Test
+  void findsANewAbilityInAnyFunction() {
+    String code = "import subprocess\nclass A:\n    def run(self): subprocess.run(['%s'])\n";
+    assertThat(compare(code.formatted("true"), "X = 1\n" + code.formatted("true")).findNewAbility())
+        .isEmpty();
+    assertThat(compare(code.formatted("true"), code.formatted("id")).findNewAbility())
+        .contains("demo/__init__.py now starts a process");
+    assertThat(compare("", code.formatted("id")).findNewAbility()).isPresent();
+  }
+
+  @Test
+  void unusedModuleCountsOnlyIfAnotherImportsIt() {
+    String example = "--- examples/a.py\n" + RUN;
+    Predicate<String> isUnused = path -> path.startsWith("examples/");
+    assertThat(compare("", example).findStops(COMMITTED, isUnused)).isEmpty();
+    assertThat(compare("", "import examples.a\n" + example).findStops(COMMITTED, isUnused))
+        .hasSize(1);
+  }
+
   private List<String> findRemarks(String old, String release) {
     return withoutOldRelease(release).findRemarks(open(old)).stream()
         .map(UpdateRemark::describe)
