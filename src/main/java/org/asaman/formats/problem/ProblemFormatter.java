@@ -6,6 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -309,5 +310,16 @@ public final class ProblemFormatter {
                 lines.stream().limit(maxLines),
                 Stream.of("and " + (lines.size() - maxLines) + " more"))
             .toList();
+  }
+
+  /// Formats a period as in `3 days`, `36 hours` or `none`.
+  public static String formatPeriod(Duration period) {
+    return period.isZero()
+        ? "none"
+        : period.toMinutesPart() > 0 || period.toHours() == 0
+            ? pluralize(period.toMinutes(), "minute")
+            : period.toHoursPart() > 0
+                ? pluralize(period.toHours(), "hour")
+                : pluralize(period.toDays(), "day");
   }
 }

@@ -28,6 +28,7 @@ import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -200,7 +201,10 @@ public final class ProjectSettingsComparer {
   private void addIfShorter(String subject, Duration before, Duration now) {
     if (now.compareTo(before) < 0) {
       addLoosenedSetting(
-          Kind.COOLDOWN, subject, ProjectCooldown.format(before), ProjectCooldown.format(now));
+          Kind.COOLDOWN,
+          subject,
+          ProblemFormatter.formatPeriod(before),
+          ProblemFormatter.formatPeriod(now));
     }
   }
 

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.formats.problem.CodedReason;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Version;
 
 /// Text to quote in the message of a verification finding, such as a line that was added to a file.
@@ -67,7 +67,7 @@ public sealed interface VerificationFindingDetail {
       implements VerificationFindingDetail {
     @Override
     public String text() {
-      return "is younger than " + ProjectCooldown.format(cooldown) + ", and " + obstacle;
+      return "is younger than " + ProblemFormatter.formatPeriod(cooldown) + ", and " + obstacle;
     }
 
     public Instant end() {

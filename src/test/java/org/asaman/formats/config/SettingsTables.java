@@ -23,6 +23,7 @@ import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.formats.config.TrustedBuildersConfig.TrustedBuilder;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import picocli.CommandLine.Model.CommandSpec;
@@ -423,7 +424,7 @@ final class SettingsTables {
                 "Sets how long [a young release waits](../concepts/updates.md#a-young-release-waits), such as `\"7 days\"`. `false` turns the wait off.",
                 "duration or `false`",
                 "your package manager's cooldown, or else "
-                    + ProjectCooldown.format(ProjectCooldown.DEFAULT.period())),
+                    + ProblemFormatter.formatPeriod(ProjectCooldown.DEFAULT.period())),
             new Row(
                 "repository",
                 "Also compares each release with a commit in its source repository.",

@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.DependencyCooldown;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
@@ -58,16 +57,5 @@ public record ProjectCooldown(Duration period, Map<ProjectName, Duration> byPack
 
   public Duration periodOf(ProjectName name) {
     return byPackage.getOrDefault(name, period);
-  }
-
-  /// Formats a period as in `3 days`, `36 hours` or `none`.
-  public static String format(Duration period) {
-    return period.isZero()
-        ? "none"
-        : period.toMinutesPart() > 0 || period.toHours() == 0
-            ? ProblemFormatter.pluralize(period.toMinutes(), "minute")
-            : period.toHoursPart() > 0
-                ? ProblemFormatter.pluralize(period.toHours(), "hour")
-                : ProblemFormatter.pluralize(period.toDays(), "day");
   }
 }

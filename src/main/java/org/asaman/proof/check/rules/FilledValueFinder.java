@@ -61,7 +61,7 @@ public record FilledValueFinder(StaticallyAnalyzedProject project, String commit
                 .filter(value -> !isInCommit(value.getValue(), value.getKey()))
                 .map(Map.Entry::getKey)
                 .toList())
-        .min(Comparator.comparing(List::size))
+        .min(Comparator.comparingInt(List::size))
         .orElseGet(() -> text.lines().toList());
   }
 

@@ -114,6 +114,8 @@ public final class Tripwire {
     return findStops(isCommitted, /* isUnused= */ _ -> false);
   }
 
+  /// Like [#findStops(Predicate)], for the files of an sdist.
+  ///
   /// @param isUnused tests whether a module is neither installed nor run by a build, so that only
   ///   another module's import of it counts
   public List<VerificationFinding> findStops(

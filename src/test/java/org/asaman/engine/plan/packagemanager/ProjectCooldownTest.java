@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +38,8 @@ final class ProjectCooldownTest {
     Files.writeString(directory.resolve(file), text.replace(';', '\n'));
     ProjectCooldown cooldown =
         ProjectCooldown.read(directory.resolve(lock), VerificationConfig.NONE);
-    assertThat(ProjectCooldown.format(cooldown.period())).isEqualTo(period);
-    assertThat(ProjectCooldown.format(cooldown.periodOf(ProjectName.of("demo"))))
+    assertThat(ProblemFormatter.formatPeriod(cooldown.period())).isEqualTo(period);
+    assertThat(ProblemFormatter.formatPeriod(cooldown.periodOf(ProjectName.of("demo"))))
         .isEqualTo(periodOfDemo);
   }
 }
