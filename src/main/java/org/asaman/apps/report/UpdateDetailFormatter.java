@@ -213,7 +213,9 @@ record UpdateDetailFormatter(VerificationReport report, UpdateRow row, int width
     }
     for (List<VerificationFinding> findings :
         VerificationFindingFormatter.groupByDirectory(
-            stop.findings().stream().filter(finding -> finding.findWait().isEmpty()).toList())) {
+            stop.findings().stream()
+                .filter(finding -> finding.findWait().isEmpty() || row.findWait().isEmpty())
+                .toList())) {
       Optional<NewBehavior> behavior = findings.getFirst().newBehavior();
       blocks.add(
           behavior

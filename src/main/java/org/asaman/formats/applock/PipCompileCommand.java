@@ -154,6 +154,20 @@ public final class PipCompileCommand {
         "to list indirect dependencies too", Optional.of(python), allowing(missing, header));
   }
 
+  /// Returns the command that resolves the file again with these bounds, such as `demo<=1.0`.
+  /// Returns empty unless the header has a command that takes them.
+  Optional<Hint> hintToLimit(String purpose, List<String> bounds) {
+    return readHeader()
+        .filter(header -> !header.program().equals(UV_EXPORT))
+        .map(header -> {
+          Header limited = header;
+          for (String bound : bounds.reversed()) {
+            limited = limited.with("--upgrade-package=" + bound);
+          }
+          return hints(purpose, resolvedPython(), limited).getFirst();
+        });
+  }
+
   /// Adds `--allow-unsafe` if pip-compile has commented out one of these packages.
   private Header allowing(List<ProjectName> packages, Header header) {
     return header.program().equals(PIP_COMPILE)

@@ -1,9 +1,11 @@
 package org.asaman.formats.applock;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Recognizes and reads `pylock.toml`, and supplies the pip or `uv pip` commands to suggest to the
@@ -63,5 +65,12 @@ final class PipLockFileAdapter extends LockFileAdapter {
   @Override
   public boolean recognizesName(Path file) {
     return String.valueOf(file.getFileName()).matches("pylock(\\.[^.]+)?\\.toml");
+  }
+
+  @Override
+  public Hint lockOlderHint(Path lock, List<Release> older, Duration cooldown) {
+    return new PipCompileCommand(lock)
+        .hintToLimit("to lock older releases", older.stream().map(LockFileAdapter::atMost).toList())
+        .orElseGet(() -> super.lockOlderHint(lock, older, cooldown));
   }
 }

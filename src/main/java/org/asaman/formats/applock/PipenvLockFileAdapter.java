@@ -52,7 +52,8 @@ final class PipenvLockFileAdapter extends LockFileAdapter {
   @Override
   List<String> lockOlderCommand(Path lock, List<Release> older, Duration cooldown) {
     return Stream.concat(
-            pipenvCommand(lock, "upgrade").stream(), older.stream().map(Release::toString))
+            pipenvCommand(lock, "upgrade").stream(),
+            Stream.concat(Stream.of("--lock-only"), older.stream().map(Release::toString)))
         .toList();
   }
 

@@ -91,7 +91,13 @@ public record VerificationConfig(
                     Set.copyOf(entry.paths)))
             .collect(Collectors.toSet());
     return List.of(
-        require, flags, allowEntries, repository.repositories(), Set.copyOf(repository.hosts()));
+        require,
+        flags,
+        allowEntries,
+        repository.repositories(),
+        Set.copyOf(repository.hosts()),
+        declinesUpdateCheck,
+        cooldown);
   }
 
   public boolean isEnabled(BooleanVerificationSetting flag) {

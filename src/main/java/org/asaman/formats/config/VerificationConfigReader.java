@@ -50,7 +50,9 @@ record VerificationConfigReader(Path folder) {
             .filter(table::has)
             .map(key ->
                 table.parseValue(
-                    key, table.stringBooleanOrTime(key), VerificationConfigReader::parseCooldown)),
+                    key,
+                    table.isBoolean(key) ? String.valueOf(table.isTrue(key)) : table.string(key),
+                    VerificationConfigReader::parseCooldown)),
         table.tables("allow").stream().map(VerificationConfigReader::parseAllowEntry).toList(),
         new GitRepositoryConfig(
             parseRepositories(table.tableOrEmpty("repositories")),

@@ -31,7 +31,7 @@ public record DependencyUrlOrPath(String text) {
   /// unchanged.
   public String baseUrl() {
     return text.replaceFirst("(?s)[?# ].*", "")
-        .replaceFirst("(://[^@]*)@.*", "$1")
+        .replaceFirst("^([a-z]+\\+.*://.*)@[^@]*$", "$1")
         .replaceFirst("^git\\+", "")
         .replaceFirst("\\.git$", "");
   }

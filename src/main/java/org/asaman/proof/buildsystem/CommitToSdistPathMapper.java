@@ -1,5 +1,6 @@
 package org.asaman.proof.buildsystem;
 
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -57,17 +58,20 @@ public final class CommitToSdistPathMapper {
   }
 
   /// For such a project, takes each top-level directory of the release from the nearest parent
-  /// directory that has it.
+  /// directory that has it, if the build files name that directory.
   public static void addDirectoriesOfParents(CommitFileTree commit, FileTree release) {
     if (commit.projectDirectory().isEmpty() || !hasOnlyBuildFiles(commit.paths().stream())) {
       return;
     }
+    String settings =
+        commit.paths().stream().map(commit::readText).collect(Collectors.joining("\n"));
     int depth = commit.projectDirectory().split("/", -1).length - 1;
     for (String directory :
         release.paths().stream()
             .map(ArchiveMemberPaths::topLevelDirectory)
             .filter(name -> !name.isEmpty())
             .distinct()
+            .filter(name -> settings.contains(ArchiveMemberPaths.normalize(name)))
             .toList()) {
       for (int up = 1; up <= depth && !commit.hasDirectory(directory); up++) {
         commit.includeAtPath("../".repeat(up) + directory, directory);

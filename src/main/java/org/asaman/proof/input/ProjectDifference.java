@@ -104,7 +104,7 @@ public record ProjectDifference(
         .map(_ ->
             new DependencyUrlOrPath(
                 line.target() instanceof RequirementTarget.Git git
-                    ? "git+" + git.source().repositoryUrl()
+                    ? "git+" + git.source().repositoryUrl() + "@HEAD"
                     : PackageChangeDescriber.sourceOf(line)))
         .filter(DependencyUrlOrPath::isUrl)
         .map(DependencyUrlOrPath::baseUrl);

@@ -22,6 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.proof.result.DependencyToVerify;
@@ -123,7 +124,16 @@ public final class ReleaseIndexFinder {
     List<IndexUrl> indexes =
         ExceptionTranslator.tryGet(() -> findIndexes(dependency, List.of())).orElse(List.of());
     return !indexes.isEmpty()
-        && indexes.stream().allMatch(configuration.indexSelector()::isPrivate);
+        && indexes.stream().allMatch(configuration.indexSelector()::isPrivate)
+        && (!configuration.indexSelector().pinnedIndexes(dependency.release().name()).isEmpty()
+            || indexes.stream().noneMatch(this::servesPublicProjects));
+  }
+
+  /// Tells a mirror from an index of the project's own packages.
+  private boolean servesPublicProjects(IndexUrl index) {
+    return ExceptionTranslator.tryFind(
+            () -> clientFor(List.of(index)).findProjectOnIndex(ProjectName.of("pip")))
+        .isPresent();
   }
 
   /// Whether `update` merely adds hashes to a release that `old` pinned without any, and the old

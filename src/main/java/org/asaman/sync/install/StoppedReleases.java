@@ -10,6 +10,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.venv.InstalledDistInfo;
 import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
@@ -24,6 +25,9 @@ public record StoppedReleases(ProjectEnvironment venv) {
     Set<Release> stopped =
         run.evaluatedWheels().stream()
             .filter(wheel -> wheel.update().isPresent() || wheel.result().statedFact().isEmpty())
+            // A move to git or a URL says nothing against the index's release of that version.
+            .filter(
+                wheel -> wheel.result().update().filter(UpdateCheckResult::movesToUrl).isEmpty())
             .filter(WheelVerificationVerdict::isStopped)
             .flatMap(wheel -> wheel.result().artifact().release().stream())
             .map(Release::withoutLocal)

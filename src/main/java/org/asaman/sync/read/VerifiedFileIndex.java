@@ -175,4 +175,9 @@ public record VerifiedFileIndex(
         .filter(release -> has(release) && !hashesOf(release).equals(current.get(release)))
         .collect(Collectors.toCollection(TreeSet::new));
   }
+
+  /// Whether the file records that `asaman sync --check-all` has stopped the release.
+  public boolean isStopped(Release release) {
+    return findCheckComment(release).filter(CheckComment::isStopped).isPresent();
+  }
 }

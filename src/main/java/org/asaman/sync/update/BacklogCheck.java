@@ -56,12 +56,7 @@ public final class BacklogCheck {
         .map(Release::withoutLocal)
         .distinct()
         .filter(release ->
-            plan.request().writesCheckComments()
-                && plan.project()
-                    .listed()
-                    .findCheckComment(release)
-                    .filter(CheckComment::isStopped)
-                    .isPresent())
+            plan.request().writesCheckComments() && plan.project().listed().isStopped(release))
         .toList();
   }
 

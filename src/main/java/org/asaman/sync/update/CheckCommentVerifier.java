@@ -45,7 +45,9 @@ public record CheckCommentVerifier(
             releases,
             baseline,
             release ->
-                findComment(release).filter(CheckComment::hasResult).isPresent()
+                findComment(release)
+                        .filter(comment -> comment.hasResult() || comment.isStopped())
+                        .isPresent()
                     ? baseline.describeForResult(Objects.requireNonNull(releases.get(release)))
                     : baseline.describe(
                         release,
@@ -78,6 +80,9 @@ public record CheckCommentVerifier(
   }
 
   private boolean isConfirmed(CheckComment comment, CheckComment expected) {
+    if (comment.isStopped() && comment.previous().isEmpty()) {
+      return comment.repository().isEmpty() || comment.repository().equals(expected.repository());
+    }
     if (comment.isPending()) {
       return comment.previous().equals(baseline.findPrevious(comment.release()))
           && (comment.previous().isPresent() || comment.repository().equals(expected.repository()));

@@ -10,7 +10,6 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.SyncProject;
-import org.asaman.sync.verifiedfile.CheckComment;
 import org.asaman.sync.verifiedfile.ListedRelease;
 
 /// Finds out whether a project has ever reached a code host. If it has not, as on a closed network,
@@ -23,13 +22,7 @@ final class CheckPostponement {
     SyncProject project = history.project();
     StoppedUpdates earlierStops = new StoppedUpdates(project);
     this.wasStopped =
-        release ->
-            earlierStops.contains(release)
-                || project
-                    .listed()
-                    .findCheckComment(release)
-                    .filter(CheckComment::isStopped)
-                    .isPresent();
+        release -> earlierStops.contains(release) || project.listed().isStopped(release);
     // Read the committed files too, so that deleting a verified file does not reset the answer.
     this.reachedHosts =
         new Lazy<>(() ->

@@ -2,11 +2,13 @@ package org.asaman.sync.update;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.result.PackageChange;
@@ -28,13 +30,28 @@ public final class DirectReferenceCheck {
   /// Returns a verdict on each such wheel that a sync adds. A project's first sync has none.
   static VerificationRunResult run(SyncPlan plan, DiskCacheStore store) {
     VerifiedFileIndex listed = plan.project().listed();
+    // Only a release from an index has a check comment. So this finds a move even if the last sync
+    // is
+    // uncommitted, or the wheel stays the same.
+    Set<Release> stillLocked = UpdateBaseline.groupByRelease(plan).keySet();
+    Predicate<RequirementLine> wasFromIndex =
+        line ->
+            listed.checkComments().keySet().stream()
+                .anyMatch(release ->
+                    !stillLocked.contains(release)
+                        && line.project().equals(Optional.of(release.name())));
     List<RequirementLine> lines =
-        listLines(plan.wheels().stream().filter(plan::addsWheel).toList());
+        listLines(
+            plan.wheels().stream()
+                .filter(planned ->
+                    plan.addsWheel(planned)
+                        || (!plan.request().locked() && wasFromIndex.test(planned.line())))
+                .toList());
     List<RequirementLine> before =
         Optional.of(plan.project())
             .filter(_ -> !lines.isEmpty())
             .flatMap(project -> SyncRevision.ofHead(project, store))
-            .flatMap(head -> head.findLastHashChange(store))
+            .flatMap(head -> head.findLastHashChange(store).or(() -> Optional.of(head)))
             .map(SyncRevision::lines)
             .orElse(List.of());
     if (lines.isEmpty() || (before.isEmpty() && listed.hashes().isEmpty())) {
@@ -44,11 +61,6 @@ public final class DirectReferenceCheck {
     VerificationPolicy policy = plan.request().readPolicy();
     VerificationPolicy lenient =
         new VerificationPolicy(WheelMatchLevel.COMPILED, VerificationConfig.NONE);
-    // The last sync may be uncommitted. Only a release from an index has a check comment.
-    Predicate<RequirementLine> wasFromIndex =
-        line ->
-            listed.checkComments().keySet().stream()
-                .anyMatch(release -> line.project().equals(Optional.of(release.name())));
     return new VerificationRunResult(
         lines.stream()
             .map(line ->

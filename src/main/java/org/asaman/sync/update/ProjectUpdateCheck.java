@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -35,6 +36,8 @@ import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.input.IndexChange;
 import org.asaman.proof.input.ReleaseIndexFinder;
 import org.asaman.proof.input.SdistUse;
+import org.asaman.proof.result.Fact;
+import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.service.UpdateCheckRunner;
 import org.asaman.sync.plan.PlannedWheel;
@@ -78,7 +81,12 @@ public record ProjectUpdateCheck(
         .filter(planned -> planned.action() != PlannedWheel.Action.SHARE && !filter.test(planned))
         .forEach(planned -> releases.remove(planned.publicRelease()));
     return run(
-        releases, baseline, release -> baseline.describe(release, /* writesComment= */ true));
+        releases,
+        baseline,
+        release ->
+            listed.isStopped(release)
+                ? baseline.describeForResult(Objects.requireNonNull(releases.get(release)))
+                : baseline.describe(release, /* writesComment= */ true));
   }
 
   /// Returns a `first-sync` comment for each release that needs no update check: it was already
@@ -115,14 +123,16 @@ public record ProjectUpdateCheck(
     return results;
   }
 
-  /// Runs the update check, and passes each release's result to `onResult` as soon as it is known,
+  /// Runs the update check, and passes each release's result to `receiver` as soon as it is known,
   /// on any thread.
   void run(
       Map<Release, List<PlannedWheel>> releases,
       UpdateBaseline baseline,
       Function<Release, PackageHistory> histories,
-      BiConsumer<Release, UpdateCheckResult> onResult)
+      BiConsumer<Release, UpdateCheckResult> receiver)
       throws InterruptedException {
+    BiConsumer<Release, UpdateCheckResult> onResult =
+        (release, result) -> receiver.accept(release, keepStop(release, result));
     List<PlannedWheel> wheels = releases.values().stream().flatMap(List::stream).toList();
     if (wheels.isEmpty()) {
       return;
@@ -190,6 +200,16 @@ public record ProjectUpdateCheck(
     } finally {
       openSessions.forEach(WheelBuildService.RebuildSession::close);
     }
+  }
+
+  /// Deleting the repository must not lift a stop that the verified file records.
+  private UpdateCheckResult keepStop(Release release, UpdateCheckResult result) {
+    return result
+        .obstacle()
+        .filter(
+            problem -> problem.repositoryNotFound() && plan.project().listed().isStopped(release))
+        .map(problem -> result.with(Observation.of(problem, Set.of(Fact.REPOSITORY_HAS_VANISHED))))
+        .orElse(result);
   }
 
   private PackageHistory.NewPin describeNewPin(PlannedWheel planned) {

@@ -173,6 +173,7 @@ record ReleaseHistory(
           case COMPARED -> RepositoryEvidence.COMPARED;
           case NEW_REPOSITORY -> RepositoryEvidence.UNCONFIRMED;
           case REPOSITORY_NOT_FOUND -> RepositoryEvidence.NOT_FOUND;
+          case STOPPED -> RepositoryEvidence.STOPPED;
           case UNRECORDED, UNREADABLE -> RepositoryEvidence.NONE;
           default -> RepositoryEvidence.IN_COMMENT;
         });

@@ -375,6 +375,13 @@ public final class UpdateBaseline {
         release,
         () ->
             findPrevious(release)
+                .or(() ->
+                    ProjectDifference.selectReplaced(
+                        list(release.name()).stream()
+                            .filter(
+                                old -> old.comment().isStopped() && !old.release().equals(release)),
+                        ListedRelease::release,
+                        release))
                 .map(history::describe)
                 .or(() ->
                     ProjectDifference.selectReplaced(pinned.stream(), Replaced::release, release)));

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.commons.io.FileUtils;
 import org.asaman.proof.check.update.HostedPackageFixture;
 import org.asaman.proof.check.update.HostedPackageFixture.Upload;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
@@ -96,6 +97,7 @@ final class BacklogOptionsTest {
     assertExitCode(1, project.sync(), "repository unreachable");
     demo.setHostAnswers(true);
     assertExitCode(1, project.sync("--locked"), "has stopped a locked release");
+    assertThat(assertExitCode(1, project.verifyChange(), FOUND)).doesNotContain("cannot confirm");
     assertThat(project.read(VERIFIED)).isEqualTo(verified);
 
     // The release is not its own old release, from which it would inherit the marker.
@@ -115,6 +117,24 @@ final class BacklogOptionsTest {
     assertThat(project.read(VERIFIED)).contains("# checked: demo 1.0 ");
     assertExitCode(0, project.verifyChange());
     assertExitCode(0, project.sync("--check-all"), "no release is left");
+  }
+
+  @Test
+  void uploaderCannotLiftAStop() throws Exception {
+    demo.publish("0.9");
+    project.lock(demo.release("1.0").commitTo(REAL).withMarker().upload());
+    assertExitCode(0, project.sync());
+    assertExitCode(1, project.sync("--check-all"), FOUND);
+    project.commit();
+
+    project.lock(demo.release("1.1").commitTo(REAL).withMarker().upload());
+    assertExitCode(1, project.sync(), FOUND);
+
+    project.git("checkout .");
+    demo.host.commit("team/other", Map.of("README", "The host stays up."));
+    FileUtils.deleteDirectory(demo.hostDirectory.resolve("team/demo").toFile());
+    project.useNewCache();
+    assertExitCode(1, project.sync(), "repository not found");
   }
 
   @Test

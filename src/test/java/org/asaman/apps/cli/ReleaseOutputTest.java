@@ -63,7 +63,7 @@ final class ReleaseOutputTest extends UpdateReasonsTestBase {
     assertThat(
             review(
                 commitPackage("1.1", files)
-                    .withWheelFile("pkg/rules.toml", "b = [\n  \"x\",\n]\na = 1\n"),
+                    .withWheelFile("pkg/rules.toml", "a=1\nb = [\n  \"x\",\n]\n"),
                 "passed"))
         .contains("pkg/rules.toml rule");
     assertThat(
@@ -71,6 +71,14 @@ final class ReleaseOutputTest extends UpdateReasonsTestBase {
                 commitPackage("1.2", files).withWheelFile("pkg/rules.toml", "a = 2\nb = ['x']\n"),
                 "stopped"))
         .contains("pkg/rules.toml unexplained");
+  }
+
+  @Test
+  void orderOfTomlKeysCounts() throws Exception {
+    String[] files = {"pkg/rules.toml", "a = 1\nb = 2\n"};
+    uploadAndStart(commitPackage("1.0", files));
+    review(
+        commitPackage("1.1", files).withWheelFile("pkg/rules.toml", "b = 2\na = 1\n"), "stopped");
   }
 
   @Test
@@ -87,13 +95,20 @@ final class ReleaseOutputTest extends UpdateReasonsTestBase {
         "stopped");
   }
 
+  private Upload commitBesideOtherLanguages(String version, String tag) throws Exception {
+    Upload upload = commit(version);
+    git("rm -rq .");
+    git("read-tree --prefix=python/ -u HEAD");
+    git("commit -q --amend -m move");
+    git("tag -d v" + version);
+    git("tag " + tag);
+    return upload;
+  }
+
   @Test
   void findsTheTagThatSeveralLanguagesShare() throws Exception {
-    uploadAndStart(commit("7.36.0"));
-    Upload update = commit("7.37.0");
-    git("tag v37.0 v7.37.0");
-    git("tag -d v7.37.0");
-    review(update, "passed");
+    uploadAndStart(commitBesideOtherLanguages("7.36.0", "v36.0"));
+    review(commitBesideOtherLanguages("7.37.0", "v37.0"), "passed");
     assertThat(row.path("tag").asString()).isEqualTo("v37.0");
   }
 

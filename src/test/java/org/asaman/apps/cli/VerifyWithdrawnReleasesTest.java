@@ -290,7 +290,7 @@ final class VerifyWithdrawnReleasesTest {
         1,
         fixture.verify("--strict", "--since", "HEAD"),
         "has yanked the locked build dependency tool 1.0",
-        "extra-build-requires = [\"tool==1.0\"]");
+        "--accept");
 
     fixture.write(
         "asaman.toml",

@@ -33,7 +33,7 @@ public record ReleaseBaseline(
   /// @param isOwnCommit whether `update` has the tag of its release, or declares its version
   public Order compare(
       CachedGitClone gitClone, GitRefs refs, GitCommit update, boolean isOwnCommit) {
-    List<GitRefs.Ref> tags = new ReleaseGitTagMatcher(release).findMatchingTags(refs.tags());
+    List<GitRefs.Ref> tags = new ReleaseGitTagMatcher(release).findTagsOfVersion(refs.tags());
     // Fast path that avoids downloading the old sdist: the update's commit descends from the old
     // release's tags, and is dated after its upload.
     if (isOwnCommit

@@ -52,6 +52,13 @@ public record ReleaseGitTagMatcher(Release release) {
         .toList();
   }
 
+  /// Like [#findMatchingTags], without the shared tags, which only the release's files can confirm.
+  public List<Ref> findTagsOfVersion(List<Ref> tags) {
+    return findMatchingTags(tags).stream()
+        .filter(tag -> classifyPrefix(tag.name()).orElseThrow() != TagPrefixKind.SHARED)
+        .toList();
+  }
+
   /// Whether the tag marks this release, and not the same version of another project in the
   /// repository.
   ///
@@ -62,6 +69,22 @@ public record ReleaseGitTagMatcher(Release release) {
         .filter(
             kind -> kind == TagPrefixKind.PROJECT || (isRootProject && kind == TagPrefixKind.NONE))
         .isPresent();
+  }
+
+  /// Whether the tag shows that this release comes after `old`. A shared tag lacks the version's
+  /// first number, which an uploader could raise. So `old` must have a lower shared tag.
+  public boolean isTagAfter(String tag, Release old, List<Ref> tags) {
+    if (!classifyPrefix(tag).equals(Optional.of(TagPrefixKind.SHARED))) {
+      return mayBeOwnTag(tag);
+    }
+    ReleaseGitTagMatcher before = new ReleaseGitTagMatcher(old);
+    return before.findTagsOfVersion(tags).stream().noneMatch(ref -> before.mayBeOwnTag(ref.name()))
+        && before.findMatchingTags(tags).stream().anyMatch(ref -> before.mayBeOwnTag(ref.name()))
+        && Version.parse(before.sharedVersion()).compareTo(Version.parse(sharedVersion())) < 0;
+  }
+
+  private String sharedVersion() {
+    return release.version().toString().replaceFirst("^\\d+\\.", "");
   }
 
   /// Whether the tag names this release's version, and no other project.
@@ -123,7 +146,7 @@ public record ReleaseGitTagMatcher(Release release) {
       }
       isFirstNumber = false;
     }
-    String shared = release.version().toString().replaceFirst("^\\d+\\.", "");
+    String shared = sharedVersion();
     return Optional.of(TagPrefixKind.SHARED)
         .filter(_ ->
             shared.matches("[1-9]\\d*\\..+")

@@ -62,7 +62,7 @@ public final class AllowGeneratedVersionFileRule implements HarmlessDifferenceRu
            {4}return json\\.loads\\(version_json\\)\
           """);
 
-  static final Pattern CODE_LIKE_TEXT_PATTERN =
+  private static final Pattern CODE_LIKE_TEXT_PATTERN =
       Pattern.compile("[=;]|\\((?!\\d+\\.[\\d.]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
 
   /// Matches text that could hide code in a Python file: characters other than printable ASCII, or

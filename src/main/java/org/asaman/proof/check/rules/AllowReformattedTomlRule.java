@@ -2,8 +2,10 @@ package org.asaman.proof.check.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.compare.filetree.FileTree;
@@ -16,7 +18,19 @@ final class AllowReformattedTomlRule implements HarmlessDifferenceRule {
     Optional<Map<?, ?>> values = readValues(trees.published, path);
     return values.isPresent()
         && values.equals(readValues(trees.expected, path))
-        && !hasCodeInNewComments(trees.published.readText(path), trees.expected.readText(path));
+        && listWords(trees.published, path).equals(listWords(trees.expected, path))
+        && readCommentWords(trees.expected, path)
+            .containsAll(readCommentWords(trees.published, path));
+  }
+
+  /// Returns the words outside comments. A program may depend on the order of the keys.
+  private static List<String> listWords(FileTree files, String path) {
+    return List.of(
+        files.readText(path).replaceAll("#.*", "").replaceAll("\\W+", " ").strip().split(" ", -1));
+  }
+
+  private static Set<String> readCommentWords(FileTree files, String path) {
+    return AllowRewrittenTomlManifestRule.extractCommentWords(files.readBytes(path).orElseThrow());
   }
 
   private static Optional<Map<?, ?>> readValues(FileTree files, String path) {
@@ -26,14 +40,5 @@ final class AllowReformattedTomlRule implements HarmlessDifferenceRule {
         .flatMap(content ->
             ExceptionTranslator.tryGet(
                 () -> TomlTableReader.parse(path, new String(content, UTF_8)).flatten()));
-  }
-
-  /// Some build scripts take a line from `pyproject.toml` by a pattern, so a comment can count.
-  static boolean hasCodeInNewComments(String text, String sourceText) {
-    return text.lines()
-        .filter(line -> line.contains("#"))
-        .map(line -> line.substring(line.indexOf('#')).replaceFirst("[\"',\\s]+$", ""))
-        .filter(comment -> !sourceText.contains(comment))
-        .anyMatch(AllowGeneratedVersionFileRule.CODE_LIKE_TEXT_PATTERN.asPredicate());
   }
 }

@@ -45,9 +45,7 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
     try {
       byte[] committed = trees.expected.readBytes(sourcePath).orElse(null);
       return committed != null
-          && (extractCommentWords(committed).containsAll(extractCommentWords(published))
-              || !AllowReformattedTomlRule.hasCodeInNewComments(
-                  new String(published, UTF_8), new String(committed, UTF_8)))
+          && extractCommentWords(committed).containsAll(extractCommentWords(published))
           && new ManifestComparison(
                   trees,
                   sourcePath,
@@ -115,8 +113,9 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
                 "project.license.file",
                 "tool.maturin.python-source" ->
                 isPathRebasedToSdistRoot(publishedText, committedValue);
-            // Allow an empty table to be added or removed.
-            case "tool.maturin", "tool.poetry" ->
+            // A backend may add or remove these while they are empty. Any other empty table could
+            // turn on a plugin, as `[tool.setuptools_scm]` does.
+            case "tool", "tool.maturin", "tool.pdm", "tool.poetry" ->
                 Stream.of(publishedValue, committedValue)
                     .filter(Objects::nonNull)
                     .allMatch(value -> value.toString().matches("\\W*"));
@@ -154,8 +153,9 @@ final class AllowRewrittenTomlManifestRule implements HarmlessDifferenceRule {
     return TomlTableReader.parse(path, new String(content, UTF_8)).flatten();
   }
 
-  /// Returns the words in a TOML file's comments. A backend may move a comment, but adds no word.
-  private static Set<String> extractCommentWords(byte[] content) {
+  /// Returns the words in a TOML file's comments. Build backends never add comments, so a new word
+  /// means that someone edited the file.
+  static Set<String> extractCommentWords(byte[] content) {
     return new String(content, UTF_8)
         .replace("\\n", " ")
         .lines()

@@ -76,14 +76,27 @@ public record FilledValueFinder(StaticallyAnalyzedProject project, String commit
             .flatMap(String::lines)
             .collect(Collectors.toSet());
     return text.lines()
-        .filter(line -> !committed.contains(line) && !line.matches("\\s*(#|__all__\\b).*"))
+        .filter(line -> !committed.contains(line) && !line.matches("\\s*(#.*|__all__\\b[^;]*)?"))
         .filter(line ->
-            !LITERAL_PATTERN
-                .matcher(line)
-                .results()
-                .map(MatchResult::group)
-                .allMatch(value -> isInCommit(value, line)))
+            !isPlainAssignment(line)
+                || !LITERAL_PATTERN
+                    .matcher(line)
+                    .results()
+                    .map(MatchResult::group)
+                    .allMatch(value -> isInCommit(value, line)))
         .toList();
+  }
+
+  /// Whether the line is one whole statement that has a literal, or only gives a stamp another
+  /// name.
+  private static boolean isPlainAssignment(String line) {
+    String code = LITERAL_PATTERN.matcher(line).replaceAll("0");
+    return code.matches(
+            "0|from [\\w ,]+|\\w+(: [^=;]+)?( ?= ?\\w+)*? ?= ?(0|\\(0(, ?0)*,?\\)) *(#.*)?")
+        || Stream.of(code.split("=", -1))
+            .map(String::strip)
+            .allMatch(
+                AllowVersionConstantsModuleRule.BUILD_INFO_VARIABLE_PATTERN.asMatchPredicate());
   }
 
   /// Whether the value is the release's version, a stamp in a variable such as `git_hash`, or a

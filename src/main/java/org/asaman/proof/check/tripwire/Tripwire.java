@@ -111,22 +111,7 @@ public final class Tripwire {
   ///
   /// @param isCommitted tests whether an installed file comes from the release's git commit
   public List<VerificationFinding> findStops(Predicate<String> isCommitted) {
-    return findStops(isCommitted, /* isUnused= */ _ -> false);
-  }
-
-  /// Like [#findStops(Predicate)], for the files of an sdist.
-  ///
-  /// @param isUnused tests whether a module is neither installed nor run by a build, so that only
-  ///   another module's import of it counts
-  public List<VerificationFinding> findStops(
-      Predicate<String> isCommitted, Predicate<String> isUnused) {
-    return new NewCallFormatter(release, files)
-        .toFindings(
-            listStops(isCommitted)
-                .filter(call ->
-                    call.signature().kind() == Effect.Kind.DECODED_CODE
-                        || !isUnused.test(call.occurrence().module()))
-                .toList());
+    return new NewCallFormatter(release, files).toFindings(listStops(isCommitted).toList());
   }
 
   /// Like [#findStops], but returns only the findings that the release also has without the user's

@@ -156,7 +156,9 @@ record CommitComparison(
                 .source()
                 .orElseThrow()
                 .tag()
-                .filter(new ReleaseGitTagMatcher(release)::mayBeOwnTag)
+                .filter(tag ->
+                    new ReleaseGitTagMatcher(release)
+                        .isTagAfter(tag, baseline.release(), refs.tags()))
                 .isPresent()
             || declaresVersion();
     return commitId()

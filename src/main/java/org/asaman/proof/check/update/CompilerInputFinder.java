@@ -14,7 +14,6 @@ import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
 import org.asaman.proof.check.commit.UnexplainedFiles;
@@ -244,14 +243,8 @@ final class CompilerInputFinder {
     if (!sdist.hasFile(path)) {
       return false;
     }
-    if (sdist.isMachineCode(path)) {
+    if (sdist.isMachineCode(path) || AuxiliaryFiles.isCompiled(path)) {
       return true;
-    }
-    // Ignore C files under a top-level directory such as `test/`. A nested `test/` directory may be
-    // compiled into a library.
-    if (AuxiliaryFiles.isCompiled(path)) {
-      return !AuxiliaryFiles.isInAuxiliaryDirectory(
-          ArchiveMemberPaths.topLevelDirectory(path) + ArchiveMemberPaths.fileName(path));
     }
     // Of the metadata files, only `entry_points.txt` can affect the build: setuptools loads plugins
     // from the project's own entry points.

@@ -184,10 +184,14 @@ final class FileTracer {
         && honestBytecode.get().contains(path);
   }
 
-  /// Returns the installed files, apart from the bytecode that equals a module among them.
-  FileTree withoutExplainedBytecode() {
+  /// Returns the installed files, apart from the bytecode that equals a module among them, and the
+  /// modules of an sdist that nothing uses.
+  FileTree listRunnableFiles() {
     NavigableMap<String, String> paths = new TreeMap<>(installed.originalPaths());
     paths.values().removeIf(this::isBytecodeOfCommit);
+    if (!archive.isWheel()) {
+      paths.values().removeIf(SdistBuildInputs.findUnusedModules(installed, source.release()));
+    }
     return new FileTreeWithRenamedPaths(archive.files(), paths);
   }
 

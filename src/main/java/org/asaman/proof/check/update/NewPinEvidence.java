@@ -2,6 +2,7 @@ package org.asaman.proof.check.update;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -34,7 +35,11 @@ final class NewPinEvidence {
 
   /// @param wheels the archives of one release
   NewPinEvidence(List<PackageUpdate> wheels, PackageIndexClient index) {
-    this.update = wheels.getFirst();
+    this.update =
+        wheels.stream()
+            .filter(wheel -> wheel.history().newPin().isPresent())
+            .findFirst()
+            .orElse(wheels.getFirst());
     this.index = index;
     List<Hash> oldHashes =
         update.history().replaced().map(PackageHistory.Replaced::allHashes).orElse(List.of());
@@ -42,7 +47,7 @@ final class NewPinEvidence {
         wheels.stream()
             .filter(wheel -> wheel.history().newPin().isPresent())
             .flatMap(this::listInstallable)
-            .filter(file -> !file.hasAnyHash(oldHashes))
+            .filter(file -> Collections.disjoint(file.hashes(), oldHashes))
             .toList();
   }
 

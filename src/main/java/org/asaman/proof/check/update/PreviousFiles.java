@@ -51,8 +51,10 @@ final class PreviousFiles {
     this.current = current;
     this.previous = previous;
     this.old =
-        new Lazy<>(
-            () -> Optional.of(previous).filter(PreviousRelease::isSettled).flatMap(tracerOf));
+        new Lazy<>(() ->
+            Optional.of(previous)
+                .filter(_ -> previous.isSettled() && !previous.isStopped())
+                .flatMap(tracerOf));
     this.beforeOld = new Lazy<>(() -> previous.findEarlier().flatMap(tracerOf));
   }
 
@@ -216,6 +218,13 @@ final class PreviousFiles {
       return false;
     }
     FileTracer before = old().orElseThrow();
+    if (PublishedBytecode.findModule(path)
+        .filter(module ->
+            !current.installed.hasSameFile(before.installed, module)
+                && current.installed.hasFile(module))
+        .isPresent()) {
+      return true;
+    }
     if (current.archive.isWheel()
         && current.installed.hasFile(path)
         && current.installed.isMachineCode(path)

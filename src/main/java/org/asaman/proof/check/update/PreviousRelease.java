@@ -208,6 +208,10 @@ final class PreviousRelease {
     return update.history().replaced().isPresent();
   }
 
+  boolean isStopped() {
+    return evidence() == RepositoryEvidence.STOPPED;
+  }
+
   RepositoryEvidence evidence() {
     return replaced.map(Replaced::evidence).orElse(RepositoryEvidence.NONE);
   }
@@ -286,6 +290,7 @@ final class PreviousRelease {
             Optional.of(RepositoryClaims.NONE)
                 .filter(_ ->
                     evidence() == RepositoryEvidence.IN_COMMENT
+                        || isStopped()
                         || evidence() == RepositoryEvidence.NOT_FOUND
                         || hasSource()));
   }
@@ -434,6 +439,7 @@ final class PreviousRelease {
             : Optional.<FileTree>empty())
         .or(this::installedFiles)
         .or(() -> findPackagesInSdist(newFiles))
+        .filter(_ -> !isStopped())
         .map(files -> new Tripwire.Baseline(version().orElseThrow(), files));
   }
 

@@ -85,19 +85,21 @@ final class SdistBuildInputs {
 
   /// Returns a test for the modules of an sdist that its build neither installs nor starts from,
   /// such as examples. No module passes it if the build settings leave that open.
-  static Predicate<String> findUnusedModules(FileTracer sdist) {
-    return ExceptionTranslator.tryGet(
-            () -> StaticallyAnalyzedProject.analyze(sdist.installed, sdist.source.release()))
+  static Predicate<String> findUnusedModules(FileTree sdist, Release release) {
+    return ExceptionTranslator.tryGet(() -> StaticallyAnalyzedProject.analyze(sdist, release))
         .filter(project ->
             !project.predictedContents().isLayoutGuessed()
                 && !project.pyproject().tableOrEmpty("build-system").has("backend-path")
                 && !project.buildScripts().importsProjectCode())
         .<Predicate<String>>map(project -> {
           PredictedWheelContents plan = project.predictedContents();
-          Set<String> installed =
-              Set.copyOf(plan.toInstalledTree(sdist.installed).originalPaths().values());
+          Set<String> installed = Set.copyOf(plan.toInstalledTree(sdist).originalPaths().values());
           return path ->
               path.contains("/")
+                  && path.endsWith(".py")
+                  && !project
+                      .buildScripts()
+                      .referencesPathSegment(ArchiveMemberPaths.fileName(path))
                   && !project.buildScripts().entryScripts().contains(path)
                   && !installed.contains(path)
                   && !plan.isSourcePathInPackage(path);

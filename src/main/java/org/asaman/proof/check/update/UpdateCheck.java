@@ -217,7 +217,7 @@ public final class UpdateCheck {
             Pattern.quote(previous.version().orElse(update.release().version()).toString()),
             archives);
     FileTracer tracer = source.trace(wheel, update.origin() == PackageUpdate.WheelOrigin.BUILT);
-    FileTree installed = tracer.withoutExplainedBytecode();
+    FileTree installed = tracer.listRunnableFiles();
     Tripwire tripwire =
         new Tripwire(
             update.release(),
@@ -321,13 +321,7 @@ public final class UpdateCheck {
   /// must accept each such finding separately.
   private static List<Observation> describeNewBehavior(
       PackageUpdate update, Tripwire tripwire, FileTracer tracer, Predicate<String> isCommitted) {
-    Supplier<Predicate<String>> isUnused =
-        new Lazy<>(() -> SdistBuildInputs.findUnusedModules(tracer));
-    List<VerificationFinding> stops =
-        tripwire.findStops(
-            isCommitted,
-            path ->
-                !tracer.archive.isWheel() && isCommitted.test(path) && isUnused.get().test(path));
+    List<VerificationFinding> stops = tripwire.findStops(isCommitted);
     if (!stops.isEmpty()
         && !update.build().patchedFiles().isEmpty()
         && tracer.source.sdist().isPresent()) {

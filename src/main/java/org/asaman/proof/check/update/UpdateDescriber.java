@@ -268,7 +268,7 @@ record UpdateDescriber(
   /// its sdist.
   private Optional<String> findPreviousCommit(GitRefs refs) {
     return new ReleaseGitTagMatcher(previousRelease())
-        .findMatchingTags(refs.tags()).stream()
+        .findTagsOfVersion(refs.tags()).stream()
             .findFirst()
             .map(GitRefs.Ref::commit)
             .or(() -> findPreviousSource().flatMap(SourceRevision::commit));

@@ -124,7 +124,9 @@ final class UpdateEvidence {
     if (newValue.isPresent() || isDocument) {
       // What asaman's own build writes is explained as long as the build's inputs are.
       trace =
-          tracer.isBuilt && !sdist.hasReportedDifferences()
+          tracer.isBuilt
+                  && !sdist.hasReportedDifferences()
+                  && (isDocument || tracer.findOriginal(path).isEmpty())
               ? new FileTracer.Trace(Fact.BUILT_FROM_COMMIT)
               : newValue.map(FileTracer.Trace::ofDifference).orElse(trace);
     }

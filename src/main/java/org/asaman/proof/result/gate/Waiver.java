@@ -15,6 +15,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationResultCause;
@@ -116,8 +117,8 @@ public record Waiver(
               appliesTo(check, key) && key.matches(pattern);
           case Update(LockedRelease release) ->
               row.strictOutcome().fails()
-                  && key.release().isPresent()
-                  && (key.release().get().equals(release)
+                  && (key.release().isPresent() || seen.has(Fact.REPOSITORY_HAS_VANISHED))
+                  && (key.release().equals(Optional.of(release))
                       || wheel
                           .update()
                           .flatMap(UpdateCheckResult::lockedRelease)

@@ -565,6 +565,9 @@ class ReleaseToCommitComparerTest {
     addToCommitAndRelease("pyproject.toml", PYPROJECT_CONTENT + "urls.a = 'page#top' # why\n");
     addToCommitAndRelease("setup.cfg", "[options]\nscripts =\n  bin/run\n");
     assertFileAccepted("pyproject.toml", PYPROJECT_CONTENT + "[project.urls]\na = \"page#top\"\n");
+    assertFileAccepted("pyproject.toml", PYPROJECT_CONTENT + "urls.a = 'page#top'\n[tool]\n");
+    assertFileReported(
+        "pyproject.toml", PYPROJECT_CONTENT + "urls.a = 'page#top'\n[tool.setuptools_scm]\n");
     assertFileReported("pyproject.toml", PYPROJECT_CONTENT + "urls.a = 'page#top' # src/ssl.py\n");
     assertFileReported("setup.cfg", releaseFiles.get("setup.cfg") + "  # ,tests/pip\n");
   }

@@ -558,15 +558,6 @@ final class TripwireTest {
     assertThat(compare("", code.formatted("id")).findNewAbility()).isPresent();
   }
 
-  @Test
-  void unusedModuleCountsOnlyIfAnotherImportsIt() {
-    String example = "--- examples/a.py\n" + RUN;
-    Predicate<String> isUnused = path -> path.startsWith("examples/");
-    assertThat(compare("", example).findStops(COMMITTED, isUnused)).isEmpty();
-    assertThat(compare("", "import examples.a\n" + example).findStops(COMMITTED, isUnused))
-        .hasSize(1);
-  }
-
   private List<String> findRemarks(String old, String release) {
     return withoutOldRelease(release).findRemarks(open(old)).stream()
         .map(UpdateRemark::describe)

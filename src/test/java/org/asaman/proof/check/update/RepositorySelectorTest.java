@@ -481,10 +481,10 @@ final class RepositorySelectorTest {
   }
 
   @Test
-  void missingRepositoryPassesOnlyIfItNeverServedAComparison() throws Exception {
+  void stopsWhenTheOldReleasesRepositoryIsGone() throws Exception {
     Upload old = demo.release("1.0").upload();
     Upload update = demo.release("1.1").upload();
-    assertThat(check(update, locked(old))).isEqualTo("unchecked: unreachable");
+    assertThat(check(update, locked(old))).isEqualTo("stopped: unreachable");
     assertThat(check(update, compared(old))).isEqualTo("stopped: unreachable");
     assertThat(
             check(
