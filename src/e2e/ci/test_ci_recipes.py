@@ -123,7 +123,7 @@ def test_workflow_uploads_patched_wheel_to_index_without_replacing_unpatched_whe
 def test_workflow_rebuilds_wheel_after_pull_request_from_fork_is_merged(shared, project, index, repository):
     # With `hermetic = true`, asaman downloads its compilers from conda-forge using the library py-rattler.
     # Each workflow job starts with an empty cache and must install py-rattler, so publish that library on the test index.
-    rattler_wheels = shared.create_once("rattler", "python3 -m pip download -q --no-deps py-rattler==0.30.2").glob("*.whl")
+    rattler_wheels = shared.create_once("old-rattler", "python3 -m pip download -q --no-deps py-rattler==0.30.0").glob("*.whl")
     index.publish({file.name: file.read_bytes() for file in rattler_wheels})
     with run_private_pypiserver(shared, project, index) as private_index:
         workflow = WheelhouseWorkflow(shared, project, index, repository, private_index, hermetic=True)

@@ -101,7 +101,7 @@ def test_client_finds_libraries_of_dependencies_in_brackets(shared, project, con
                for name, depends in dependencies.items()}
     for folder, packages in (("linux-64", records), ("noarch", {})):
         conda_mirror.files[f"{folder}/repodata.json"] = json.dumps({"info": {"subdir": folder}, "v3": {"conda": packages}}).encode()
-    version = re.search(r"py_rattler-(.*?)-", next(CHECKOUT.glob("src/main/java/**/RattlerCondaClient.java")).read_text())[1]
+    version = re.search(r'SolverWheel\(\s*"(.*?)"', next(CHECKOUT.glob("src/main/java/**/RattlerCondaClient.java")).read_text())[1]
     rattler = shared.create_once("py-rattler", f"python3 -m pip install -q --target . py-rattler=={version}")
     tasks = [("libraries", ["demo"]), ("solve", [library])]
     answers = project.at(CHANNEL=f"{conda_mirror.root}/").run(

@@ -470,8 +470,8 @@ public final class CondaToolchainProvider {
   /// library that unpacks them. Returns the downloaded files' names by digest.
   public Map<Digest, String> downloadOfflineFiles(PinnedToolchain toolchain) {
     downloader.download(toolchain);
-    Map<Digest, String> files =
-        new HashMap<>(Map.of(client.fetchWheel(), RattlerCondaClient.WHEEL_FILE_NAME));
+    RattlerCondaClient.SolverWheel solver = client.fetchWheel();
+    Map<Digest, String> files = new HashMap<>(Map.of(solver.digest(), solver.fileName()));
     toolchain.packages().forEach(pkg -> files.put(pkg.content(), pkg.fileName()));
     return files;
   }

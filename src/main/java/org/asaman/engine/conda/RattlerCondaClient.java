@@ -51,16 +51,19 @@ public final class RattlerCondaClient {
   static final Hint OTHER_VERSIONS_HINT =
       Hint.of(
           "choose other toolchain versions (`toolchain` setting), or pass `--toolchain-mirror`");
-  static final String WHEEL_FILE_NAME =
-      "py_rattler-0.30.2-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
-  private static final Digest WHEEL_DIGEST =
-      new Digest("6dfcae2273c57529c87c8a54c3a6cf3c4c0dcb152ce5ad1d912837acbaab40ba", 18_942_510);
 
-  /// The wheels of py-rattler that the offline bundles of earlier releases hold: 0.30.0.
-  private static final List<Digest> BUNDLED_WHEEL_DIGESTS =
+  /// The wheels of py-rattler that work, newest first. Offline bundles hold the older ones, and so
+  /// may an index that admits only chosen releases.
+  private static final List<SolverWheel> WHEELS =
       List.of(
-          new Digest(
-              "01f325df4a174af9f7ebdc286f2c8dcda71f9719d2c3a96c8d6768aa76714a6d", 26_713_077));
+          new SolverWheel(
+              "0.30.2",
+              new Digest(
+                  "6dfcae2273c57529c87c8a54c3a6cf3c4c0dcb152ce5ad1d912837acbaab40ba", 18_942_510)),
+          new SolverWheel(
+              "0.30.0",
+              new Digest(
+                  "01f325df4a174af9f7ebdc286f2c8dcda71f9719d2c3a96c8d6768aa76714a6d", 26_713_077)));
 
   private static final String CHANNEL = "conda-forge";
   private static final int MIN_PYTHON_MINOR = 10;
@@ -150,27 +153,39 @@ public final class RattlerCondaClient {
     return CondaChannelClient.redactSecrets(channelLocation);
   }
 
-  Digest fetchWheel() {
-    if (store.has(WHEEL_DIGEST)) {
-      return WHEEL_DIGEST;
+  record SolverWheel(String version, Digest digest) {
+    String fileName() {
+      return "py_rattler-" + version + "-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
     }
-    Optional<Digest> bundledWheel = BUNDLED_WHEEL_DIGESTS.stream().filter(store::has).findFirst();
-    if (index.isOffline() && bundledWheel.isPresent()) {
-      return bundledWheel.get();
+  }
+
+  SolverWheel fetchWheel() {
+    Optional<SolverWheel> bundled =
+        WHEELS.stream().filter(wheel -> index.isOffline() && store.has(wheel.digest())).findFirst();
+    if (bundled.isPresent()) {
+      return bundled.get();
     }
-    DistributionFile file =
-        index.listFiles(ProjectName.of("py-rattler")).stream()
-            .filter(candidate -> candidate.filename().equals(WHEEL_FILE_NAME))
-            .findFirst()
-            .orElseThrow(() ->
-                AsamanException.badTool(
-                    WHEEL_FILE_NAME,
-                    Message.of("your index does not have this wheel")
-                        .withDetail("asaman needs it to download compilers from conda-forge")
-                        .withHints(
-                            Hint.of("add py-rattler from PyPI to your index"),
-                            Hint.of("or pass `--with-index` with an index that has it"))));
-    return index.download(file, List.of(Hash.sha256(WHEEL_DIGEST.hash())), store);
+    for (SolverWheel wheel : WHEELS) {
+      if (store.has(wheel.digest())) {
+        return wheel;
+      }
+      Optional<DistributionFile> file =
+          index.listFiles(ProjectName.of("py-rattler")).stream()
+              .filter(candidate -> candidate.filename().equals(wheel.fileName()))
+              .findFirst();
+      if (file.isPresent()) {
+        return new SolverWheel(
+            wheel.version(),
+            index.download(file.get(), List.of(Hash.sha256(wheel.digest().hash())), store));
+      }
+    }
+    throw AsamanException.badTool(
+        WHEELS.getFirst().fileName(),
+        Message.of("your index does not have this wheel")
+            .withDetail("asaman needs it to download compilers from conda-forge")
+            .withHints(
+                Hint.of("add py-rattler from PyPI to your index"),
+                Hint.of("or pass `--with-index` with an index that has it")));
   }
 
   /// Runs a task in the solver process, and returns the lines of its response.
@@ -302,7 +317,7 @@ public final class RattlerCondaClient {
     String python = findPython().toString();
     ExtractionDirectory libraryFolder = new ExtractionDirectory(store.createTempFolder("rattler"));
     try (java.util.zip.ZipFile zip =
-        new java.util.zip.ZipFile(store.verifiedPath(fetchWheel()).toFile())) {
+        new java.util.zip.ZipFile(store.verifiedPath(fetchWheel().digest()).toFile())) {
       for (var entry : zip.stream().filter(member -> !member.isDirectory()).toList()) {
         Files.copy(zip.getInputStream(entry), libraryFolder.prepareFile(entry.getName()));
       }

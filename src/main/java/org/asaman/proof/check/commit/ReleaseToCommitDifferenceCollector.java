@@ -9,9 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.TestFiles;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.rules.FilledValueFinder;
@@ -125,7 +128,7 @@ final class ReleaseToCommitDifferenceCollector {
         new FilledValueFinder(project, commitFiles.commit().commit())
             .findLines(releaseFiles, ruleNames),
         project.predictedContents(),
-        project.metadata().version(),
+        project.metadata().version().or(() -> readVersionModule(project)),
         project.declaresReleaseName()
             && !TestFiles.isTestOrSample(commitFiles.projectDirectory() + "/"),
         UnexplainedFiles.of(
@@ -139,5 +142,18 @@ final class ReleaseToCommitDifferenceCollector {
   private static Stream<FindingFingerprint> extractFingerprints(
       Stream<VerificationFinding> fileFindings) {
     return fileFindings.flatMap(finding -> finding.fingerprint().stream());
+  }
+
+  /// Reads the version from the module in which the build settings tell hatchling to look.
+  private static Optional<String> readVersionModule(StaticallyAnalyzedProject project) {
+    return ExceptionTranslator.tryFind(
+            () -> project.pyproject().tableAt("tool.hatch.version").optionalString("path"))
+        .map(path -> project.files().readText(ArchiveMemberPaths.normalize(path)))
+        .flatMap(text ->
+            Pattern.compile("(?m)^__version__ = [\"']([^\"']+)")
+                .matcher(text)
+                .results()
+                .findFirst())
+        .map(match -> match.group(1));
   }
 }
