@@ -329,7 +329,7 @@ final class CheckCommentsTest {
   @Test
   void confirmsTheRepositoryOfAPendingNewPackage() throws Exception {
     project.commit();
-    Upload first = project.lock(demo.release("1.0").commitTo(REAL).recent().upload());
+    Upload first = project.lock(demo.release("1.0").commitTo(REAL).lastWeek().upload());
     project.syncDuringOutage();
     assertExitCode(0, project.verifyChange());
     project.replace(VERIFIED, REAL, COPY);
@@ -486,7 +486,7 @@ final class CheckCommentsTest {
   void updateWithoutACommentMustBeComparedUnlessNoSyncWritesComments() throws Exception {
     project.start();
     project.removeRecord();
-    project.replace(SETTINGS, "check-updates = true\n", "");
+    project.replace(SETTINGS, "check-updates = true", "check-updates = false");
     project.commit();
     project.lock(demo.publish("1.1"));
     assertExitCode(0, project.sync());
@@ -495,7 +495,7 @@ final class CheckCommentsTest {
     assertExitCode(
         1, project.verify("--since", "HEAD", "--check-updates"), "repository unreachable");
 
-    project.write(SETTINGS, project.read(SETTINGS) + "check-updates = true\n");
+    project.replace(SETTINGS, "check-updates = false\n", "");
     assertExitCode(1, project.verifyChange(), UNCONFIRMED);
     demo.setHostAnswers(true);
     assertExitCode(0, project.verifyChange(), "1 passed");
@@ -596,7 +596,7 @@ final class CheckCommentsTest {
 
   @Test
   void offlineSyncLeavesARecentReleasePending() throws Exception {
-    project.lock(demo.release("1.0").commitTo(REAL).withMarker().recent().upload());
+    project.lock(demo.release("1.0").commitTo(REAL).withMarker().lastWeek().upload());
     project.syncDuringOutage();
     String bundle = directory.resolve("bundle.tar").toString();
     assertExitCode(

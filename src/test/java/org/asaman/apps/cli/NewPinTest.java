@@ -48,8 +48,8 @@ final class NewPinTest {
 
     lockYoung("1.2", CALL);
     String reason = "released 24 hours ago, and module.py now starts a process";
-    assertExitCode(1, project.review(), reason, WAITS, "require `demo<=1.0`");
-    assertExitCode(1, project.review("--format", "json"), "\"waits-until\": \"20");
+    assertExitCode(1, project.review(), reason, WAITS, "require `demo<=1.1`");
+    assertExitCode(1, project.review("--format", "json"), "\"waits-until\" : \"20");
     assertThat(assertExitCode(1, project.sync(), reason, WAITS)).doesNotContain("to stay on");
     project.replace(SETTINGS, "^", "[verify]\ncooldown = false\n");
     assertExitCode(0, project.sync());

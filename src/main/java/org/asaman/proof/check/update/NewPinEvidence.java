@@ -130,7 +130,7 @@ final class NewPinEvidence {
         facts);
   }
 
-  /// Returns the newest earlier version that has no young or yanked file.
+  /// Returns the newest earlier version that the project has, or that has no young or yanked file.
   private Optional<Version> findOlderVersion() {
     Release release = update.release();
     Set<Version> versions = new HashSet<>();
@@ -140,6 +140,7 @@ final class NewPinEvidence {
       file.version(release.name()).ifPresent((isFit ? versions : unfit)::add);
     }
     versions.removeAll(unfit);
+    update.history().replaced().ifPresent(old -> versions.add(old.release().version()));
     return versions.stream()
         .filter(version -> version.compareTo(release.version()) < 0)
         .filter(version -> release.version().isPrerelease() || !version.isPrerelease())

@@ -164,6 +164,11 @@ public final class HostedPackageFixture implements AutoCloseable {
       return this;
     }
 
+    /// Makes the release too old to wait, and too young for a first sync to trust it.
+    public Upload lastWeek() {
+      return withIndexField("upload-time", Instant.now().minus(Duration.ofDays(7)).toString());
+    }
+
     public Upload recent() {
       return withIndexField(
           "upload-time",
