@@ -183,7 +183,7 @@ final class IncidentsTest {
   void uploadedImportCodeThatIsEncoded() throws Exception {
     start(NONE);
     release(NONE, Map.of(MODULE, "import base64\nexec(base64.b64decode('TUFSS0VSID0gMQ=='))\n"));
-    assertStops("runs code that it decodes");
+    assertStops("exec(base64.b64decode(");
   }
 
   @Test

@@ -47,8 +47,14 @@ final class NewPinTest {
     project.commit();
 
     lockYoung("1.2", CALL);
-    String reason = "released 24 hours ago, and module.py now starts a process";
-    assertExitCode(1, project.review(), reason, WAITS, "require `demo<=1.1`");
+    String reason = ".py now starts a process";
+    assertExitCode(
+        1,
+        project.review(),
+        "released 24 hours ago, and module.py",
+        reason,
+        WAITS,
+        "require `demo<=1.1`");
     assertExitCode(1, project.review("--format", "json"), "\"waits-until\" : \"20");
     assertThat(assertExitCode(1, project.sync(), reason, WAITS)).doesNotContain("to stay on");
     project.replace(SETTINGS, "^", "[verify]\ncooldown = false\n");

@@ -17,7 +17,8 @@ class SyncRowsTest extends ReviewTestBase {
     project.write("requirements.txt", "demo @ " + source + "\n");
     project.commit();
 
-    assertExitCode(0, project.sync(), "not from an index", "source: the index ->", source);
+    assertExitCode(1, project.sync(), "not from an index", "source: the index ->", source);
+    assertExitCode(0, project.sync("--accept", "--reason", "our fork"));
     assertThat(project.sync().out()).doesNotContain("source:");
   }
 }

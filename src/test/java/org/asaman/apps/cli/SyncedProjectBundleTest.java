@@ -157,7 +157,7 @@ final class SyncedProjectBundleTest {
     fixture.write(
         "requirements.txt",
         "other @ " + fixture.buildFixture.index.url("/files/other-1.0.tar.gz") + "\n");
-    assertExitCode(0, fixture.sync());
+    assertExitCode(0, fixture.sync("--accept", "--reason", "our own copy"));
     fixture.addToBundle();
     assertExitCode(0, fixture.syncWithForgedSdist("other"));
     assertExitCode(
