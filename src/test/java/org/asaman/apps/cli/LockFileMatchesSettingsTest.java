@@ -228,7 +228,7 @@ final class LockFileMatchesSettingsTest {
         git -c user.name=t -c user.email=t@example.org commit -qm first
         echo "demo @ git+file://$PWD@$(git rev-parse HEAD)" > ../app/requirements.txt
         """);
-    assertExitCode(0, fixture.sync());
+    assertExitCode(0, fixture.sync("--accept", "--reason", "our fork"));
     fixture.runShell("git -C ../upstream tag v2.0");
     assertExitCode(0, verifyWithEmptyCache("tagged"));
 
