@@ -154,7 +154,7 @@ public record UpdateRow(
         : locked;
   }
 
-  /// Returns the wait of a young release, if it stops for nothing else.
+  /// Returns why and until when this update waits, if its age is the only reason that it stops.
   Optional<Wait> findWait() {
     List<Optional<Wait>> waits =
         wheels.stream()

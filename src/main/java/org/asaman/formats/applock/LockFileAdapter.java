@@ -204,7 +204,7 @@ public abstract class LockFileAdapter {
         command);
   }
 
-  /// Returns the command for [#lockOlderHint], or no words if the package manager has none.
+  /// Returns the command for [#lockOlderHint], or an empty list if the package manager has none.
   List<String> lockOlderCommand(Path lock, List<Release> older, Duration cooldown) {
     return List.of();
   }

@@ -57,7 +57,7 @@ public final class CommitToSdistPathMapper {
         path -> path.contains("/") || (path.endsWith(".py") && !path.equals("setup.py")));
   }
 
-  /// For such a project, takes each top-level directory of the release from the nearest parent
+  /// If [#hasOnlyBuildFiles], takes each top-level directory of the release from the nearest parent
   /// directory that has it, if the build files name that directory.
   public static void addDirectoriesOfParents(CommitFileTree commit, FileTree release) {
     if (commit.projectDirectory().isEmpty() || !hasOnlyBuildFiles(commit.paths().stream())) {

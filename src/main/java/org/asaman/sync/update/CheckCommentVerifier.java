@@ -112,14 +112,10 @@ public record CheckCommentVerifier(
     if (comment.isPresent()) {
       // Accept a `first-sync` comment if the base revision was never synced. One pull request can
       // contain both the project's first sync and an update of its lock file.
+      ProjectCooldown cooldown =
+          ProjectCooldown.read(check.plan().request().input(), check.settings());
       return base.isEmpty()
-          && wheels.stream()
-              .allMatch(planned ->
-                  check
-                      .files()
-                      .isOld(
-                          planned,
-                          ProjectCooldown.read(check.plan().request().input(), check.settings())))
+          && wheels.stream().allMatch(planned -> check.files().isOld(planned, cooldown))
           && comment.get().equals(comments().ofFirstSync(wheels));
     }
     // Accept a release without a comment if the base revision has no comments either, as in a

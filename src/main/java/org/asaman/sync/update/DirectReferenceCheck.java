@@ -27,12 +27,11 @@ import org.asaman.sync.read.VerifiedFileIndex;
 public final class DirectReferenceCheck {
   private DirectReferenceCheck() {}
 
-  /// Returns a verdict on each such wheel that a sync adds. A project's first sync has none.
+  /// Returns a verdict on each such wheel that a sync adds.
   static VerificationRunResult run(SyncPlan plan, DiskCacheStore store) {
     VerifiedFileIndex listed = plan.project().listed();
     // Only a release from an index has a check comment. So this finds a move even if the last sync
-    // is
-    // uncommitted, or the wheel stays the same.
+    // is uncommitted, or the wheel stays the same.
     Set<Release> stillLocked = UpdateBaseline.groupByRelease(plan).keySet();
     Predicate<RequirementLine> wasFromIndex =
         line ->

@@ -68,7 +68,7 @@ public record CheckComment(
         release, status, Optional.empty(), Optional.empty(), sdists, Scope.SDIST, Optional.empty());
   }
 
-  /// Creates the comment that records a stop. It keeps what the release is compared with.
+  /// Creates a `reason=stopped` comment, with the repository and the previous release of `old`.
   public static CheckComment ofStop(Release release, Optional<CheckComment> old) {
     return of(release, Status.STOPPED, Set.of())
         .withSource(old.flatMap(CheckComment::repository), Optional.empty())

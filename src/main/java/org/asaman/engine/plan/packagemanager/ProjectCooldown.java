@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.DependencyCooldown;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// How old a release must be before a project takes it without asaman's word for it.
+/// How long a new release waits if asaman cannot fully check it, or if it can do something new.
 ///
 /// @param byPackage the periods that differ, with zero for an exempt package
 public record ProjectCooldown(Duration period, Map<ProjectName, Duration> byPackage) {

@@ -195,7 +195,8 @@ final class FileTracer {
     return new FileTreeWithRenamedPaths(archive.files(), paths);
   }
 
-  /// Returns the lines of a file that a rule explains, apart from a value that the commit lacks.
+  /// Returns the lines of a generated file in which the build has put a value that the commit
+  /// lacks.
   List<String> listFilledLines(String path) {
     return findDifferences().containsKey(path)
         ? findOriginal(path)

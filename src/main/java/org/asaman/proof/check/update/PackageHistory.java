@@ -121,7 +121,7 @@ public record PackageHistory(
     /// The check comment says that the release's repository did not exist.
     NOT_FOUND,
 
-    /// The check comment says that `--check-all` has stopped the release, which so excuses nothing.
+    /// `asaman sync --check-all` has stopped the release, so an update inherits nothing from it.
     STOPPED,
     /// The package had no repository until an update declared this one, so it may belong to a
     /// malicious uploader.
