@@ -1,4 +1,4 @@
-"""Tests that `asaman sync` rebuilds the user's own projects when `uv sync` does, and with a uv that fits their settings."""
+"""Tests that `asaman sync` rebuilds the user's own projects when `uv sync` does."""
 
 import os
 import random
@@ -149,16 +149,9 @@ def test_sync_restores_deleted_file_that_build_generated(app, first_command):
     assert not is_full_run(app)
 
 
-def test_sync_installs_project_with_uv_that_fits_its_settings(app, other_uv):
+def test_sync_installs_project_whatever_uv_its_settings_require(app):
     write_pyproject(app, "app", f'required-version = "=={OTHER_UV_VERSION}"')
-    output = app.at(PATH=f"{app.env['PATH']}:{other_uv}").run("asaman sync -v", f"using {other_uv}/uv", "+ app==1")
-    assert "warning" not in output
-
-
-def test_sync_says_how_to_get_uv_that_fits_required_version(app):
-    write_pyproject(app, "app", f'required-version = "{OTHER_UV_VERSION}"')
-    output = app.run("asaman sync", "cannot install your project", f"'uv=={OTHER_UV_VERSION}'", code=1)
-    assert "self update" not in output
+    assert "warning" not in app.run("asaman sync", "+ app==1")
 
 
 def test_sync_removes_its_package_from_shared_environment_after_uv_has_edited_the_record(shared, project, index, other_uv):

@@ -62,7 +62,7 @@ def test_asaman_docs_cover_every_relevant_setting_of_uv_sync(project):
 def test_sync_warns_about_each_unsupported_uv_setting(uv_project):
     keys = {"upgrade": "true", "upgrade-package": '["web"]'}
     lock_dependencies(uv_project, "uv", ["web==2"], ["lint==1"], "[tool.uv]\n" + "".join(f"{name} = {value}\n" for name, value in keys.items()))
-    switches = "NO_INSTALL_WORKSPACE NO_INSTALL_LOCAL ONLY_INSTALL_PROJECT MALWARE_CHECK DEV PROJECT WORKING_DIR"
+    switches = "NO_INSTALL_WORKSPACE NO_INSTALL_LOCAL ONLY_INSTALL_PROJECT DEV PROJECT WORKING_DIR"
     variables = {f"UV_{name}": "1" for name in switches.split()}
     warnings = [f"asaman does not apply `{name}`\nhint: " for name in [*variables, *keys]]
     uv_project.at(**variables).run("asaman sync --no-install-project --group :none:", *warnings)

@@ -11,7 +11,7 @@ pyproject.toml names the other one:
 
 Every hook is the other backend's own, called in this process. Wheels and sdists are then written by the program that
 `asaman -s` writes them with; while they are built, what commonly gets into them is fixed as it is there: times, umask,
-paths, names of temporary files. That program also refuses an archive with private files, such as those that git ignores.
+paths, names of temporary files. The build runs in a copy of the project that lacks the files which git ignores.
 """
 
 import contextlib
@@ -25,6 +25,9 @@ import subprocess
 import sys
 import tempfile
 import time
+import urllib.parse
+import urllib.request
+from collections.abc import Iterator
 
 from asaman.launcher import CannotStart, NoJava, command, unexpected_error
 from asaman.messages import Hint, Message
@@ -89,51 +92,82 @@ def __getattr__(name):
     """All other hooks, those that are optional only where the real backend has them."""
     if name.startswith("_"):
         raise AttributeError(name)
-    return getattr(_backend(), name)
+    hook = getattr(_backend(), name)
+    return _prepare_metadata if name == "prepare_metadata_for_build_wheel" else hook
+
+
+def _prepare_metadata(metadata_directory: str, config_settings: "dict | None" = None) -> str:
+    metadata_directory = os.path.abspath(metadata_directory)
+    with _in_copy("wheel"):
+        return _backend().prepare_metadata_for_build_wheel(metadata_directory, config_settings)
 
 
 def build_wheel(wheel_directory, config_settings=None, metadata_directory=None):
-    with _circumstances(_project(metadata_directory)) as started:
+    wheel_directory = os.path.abspath(wheel_directory)
+    metadata_directory = metadata_directory and os.path.abspath(metadata_directory)
+    with _in_copy("wheel"), _circumstances(_project(metadata_directory)):
         name = _backend().build_wheel(wheel_directory, config_settings, metadata_directory)
-    return _canonical(wheel_directory, name, started)
+    return _canonical(wheel_directory, name)
 
 
 def build_sdist(sdist_directory, config_settings=None):
-    with _circumstances("source") as started:
+    sdist_directory = os.path.abspath(sdist_directory)
+    with _in_copy("sdist"), _circumstances("source"):
         name = _backend().build_sdist(sdist_directory, config_settings)
-    return _canonical(sdist_directory, name, started)
+    return _canonical(sdist_directory, name)
 
 
-def _canonical(folder: str, name: str, started: int) -> str:
+@contextlib.contextmanager
+def _in_copy(purpose: str) -> "Iterator[None]":
+    """Changes into a copy of the project that lacks its ignored files. An unpacked sdist has none, and is built in place."""
+    project = os.getcwd()
+    with tempfile.TemporaryDirectory(prefix="asaman-") as folder:
+        try:
+            url = _run_asaman("copy the project", f"--copy-project-for={purpose}", folder)
+        except NoJava as missing:
+            if not os.path.isfile("PKG-INFO") or os.path.exists(".git"):
+                summary = "cannot keep the files that git ignores out of the build"
+                raise _error(summary, *missing.message.hints, cause=missing.message.summary)
+        else:
+            os.chdir(urllib.request.url2pathname(urllib.parse.urlsplit(url).path))
+        try:
+            yield
+        finally:
+            os.chdir(project)
+
+
+def _canonical(folder: str, name: str) -> str:
     """Normalizes and checks the archive. If that fails, the archive is deleted, so that nobody uploads it."""
     try:
-        return _canonicalize(folder, name, started)
+        _run_asaman(f"normalize or check {name}", "--built-here", os.path.join(folder, name))
+    except NoJava as missing:
+        warning = Message(f"asaman did not normalize {name}, so it may not be reproducible", *missing.message.hints, cause=missing.message.summary)
+        print(warning.format("warning"), file=sys.stderr)
     except BaseException:
         with contextlib.suppress(FileNotFoundError):
             os.remove(os.path.join(folder, name))
         raise
+    return name
 
 
-def _canonicalize(folder, name, started):
+def _run_asaman(task: str, *arguments: str) -> str:
     try:
-        line, environment = command("canonicalize", "--quiet", f"--built-here-since={started}", os.path.join(os.path.abspath(folder), name))
-    except NoJava as missing:
-        summary = f"asaman did not normalize {name}, so it may not be reproducible, and may contain files that git ignores"
-        warning = Message(summary, *missing.message.hints, cause=missing.message.summary)
-        print(warning.format("warning"), file=sys.stderr)
-        return name
+        line, environment = command("canonicalize", "--quiet", *arguments)
+    except NoJava:
+        raise
     except CannotStart as error:
         raise SystemExit(str(error))
     except OSError as error:
         raise SystemExit(str(unexpected_error("asaman", error)))
-    if subprocess.run(line, env=environment).returncode != 0:
-        raise _error(f"asaman failed to normalize or check {name}", Hint("fix the error above, then build again"))
-    return name
+    process = subprocess.run(line, env=environment, stdout=subprocess.PIPE, text=True)
+    if process.returncode != 0:
+        raise _error(f"asaman failed to {task}", Hint("fix the error above, then build again"))
+    return process.stdout.strip()
 
 
 @contextlib.contextmanager
 def _circumstances(project):
-    """What a build sees is the same each time; afterwards all is as it was. Gives the time of the start, by the clock of files."""
+    """What a build sees is the same each time; afterwards all is as it was."""
     before, umask, names = dict(os.environ), os.umask(0o022), tempfile._name_sequence
     with tempfile.TemporaryDirectory(prefix="asaman-") as temporary:
         tempfile.tempdir, tempfile._name_sequence = temporary, map("{:08d}".format, itertools.count(1))
@@ -143,7 +177,7 @@ def _circumstances(project):
         os.environ["CPPFLAGS"] = (os.environ.get("CPPFLAGS", "") + " " + maps).strip()
         _set_time_zone()
         try:
-            yield os.stat(temporary).st_mtime_ns
+            yield
         finally:
             tempfile.tempdir, tempfile._name_sequence = None, names
             os.umask(umask)

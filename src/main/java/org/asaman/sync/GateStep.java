@@ -2,10 +2,13 @@ package org.asaman.sync;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.request.BuildRequest;
@@ -18,35 +21,76 @@ import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WheelVerificationService;
+import org.asaman.sync.build.BranchWheelRebuilds;
 import org.asaman.sync.build.OnlyBinaryWheels;
 import org.asaman.sync.check.BuiltWheelCheck;
+import org.asaman.sync.check.OwnToolCheck;
 import org.asaman.sync.check.SharedModuleCheck;
 import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.plan.WheelMarks;
 import org.asaman.sync.update.UpdateStep;
 
-/// Collects what a sync has seen about its updates and new wheels, and asks the gate once. It runs
-/// after the builds, and before any wheel is written or installed.
-record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
+/// Collects what a sync has seen about its updates and new wheels, and asks the gate. It runs after
+/// the builds, and before any wheel is written or installed.
+///
+/// @param command the command line, for hints that add an option to it
+/// @param python the Python of the environment; empty with `--no-install`
+record GateStep(
+    WheelBuildService engine,
+    SyncLog log,
+    UpdateStep updates,
+    List<String> command,
+    Optional<LockedInterpreter> python) {
   /// Checks a plan that has all its wheels.
   ///
   /// @throws SyncStoppedException with every stop and error
   void run(SyncPlan plan) throws InterruptedException {
+    WheelMarks marks = new WheelMarks(plan.request(), engine.store());
+    plan.wheels(PlannedWheel.Action.KEEP).stream()
+        .filter(planned -> planned.chosenWheel().isNewlyBuilt())
+        .forEach(planned -> marks.markBuilt(planned, planned.chosenWheel().hash()));
+    BranchChanges branch = BranchChanges.find(plan, python, marks);
+    List<PlannedWheel> newWheels =
+        Stream.concat(plan.wheels().stream().filter(plan::addsWheel), branch.wheels().stream())
+            .toList();
+    decide(plan, newWheels, branch);
+    newWheels.forEach(marks::markTrusted);
+    branch.ownTools().forEach(marks::markTrusted);
+  }
+
+  private void decide(SyncPlan plan, List<PlannedWheel> newWheels, BranchChanges branch)
+      throws InterruptedException {
     VerificationRunResult checkedUpdates = updates.run(plan);
-    List<PlannedWheel> newWheels = plan.wheels().stream().filter(plan::addsWheel).toList();
-    // Check old wheels too, because a merge can bring two together that are both in the project.
     List<WheelVerificationResult> results =
         new ArrayList<>(
-            new SharedModuleCheck(plan, engine)
-                .run(plan.request().locked() ? List.of() : plan.wheels()));
+            new OwnToolCheck(plan.project(), engine.newPlanner(plan.project().files(), log))
+                .run(branch.ownTools(), _ -> true));
+    // Check old wheels too, because a merge can bring two together that are both in the project.
+    results.addAll(
+        new SharedModuleCheck(plan, engine)
+            .run(plan.request().locked() ? List.of() : plan.wheels()));
     if (results.isEmpty() && newWheels.isEmpty() && checkedUpdates.evaluatedWheels().isEmpty()) {
       return;
     }
     VerificationPolicy policy = plan.request().readPolicy();
-    List<WheelVerificationVerdict> verdicts = new ArrayList<>(checkedUpdates.evaluatedWheels());
     results.addAll(check(plan, newWheels, policy));
+    requirePass(policy, checkedUpdates, results);
+
+    // The rebuilds come last, because they take longest and run the tools that the branch pins.
+    results.addAll(
+        new BranchWheelRebuilds(engine, log, branch.branch(), command).run(plan, branch.wheels()));
+    requirePass(policy, checkedUpdates, results);
+    updates.report(checkedUpdates);
+  }
+
+  private void requirePass(
+      VerificationPolicy policy,
+      VerificationRunResult checkedUpdates,
+      List<WheelVerificationResult> results) {
+    List<WheelVerificationVerdict> verdicts = new ArrayList<>(checkedUpdates.evaluatedWheels());
     for (WheelVerificationResult result : results) {
       verdicts.add(
           policy.evaluate(
@@ -56,7 +100,6 @@ record GateStep(WheelBuildService engine, SyncLog log, UpdateStep updates) {
     if (!run.passes()) {
       throw new SyncStoppedException(policy, run, SyncStoppedException.Subject.CHANGES);
     }
-    updates.report(checkedUpdates);
   }
 
   private List<WheelVerificationResult> check(

@@ -8,8 +8,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.lock.file.OwnProjectPins;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.request.BuildRequest;
@@ -23,6 +26,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.BundleCheck;
+import org.asaman.sync.check.OwnToolCheck;
 import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -68,6 +72,7 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
       files.putAll(fetchInputs(plan, target, planner));
     }
     requireListedTools(plan, planner);
+    files.putAll(fetchOwnTools(project, planner));
     OfflineBundle.write(
         output,
         project.committedLock().orElseThrow(),
@@ -86,15 +91,35 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
         new WithdrawnReleaseCheck(plan, _ -> false, policy, planner.listener())
             .run(plan.wheels(), plan.project().indexesOfBuilds(planner));
     Optional<WheelVerificationResult> stop =
-        Stream.concat(
+        Stream.of(
                 pins.errors().stream(),
-                plan.wheels().stream().flatMap(planned -> pins.findUnlistedTools(planned).stream()))
+                plan.wheels().stream().flatMap(planned -> pins.findUnlistedTools(planned).stream()),
+                new OwnToolCheck(plan.project(), planner)
+                        .run(plan.project().committedLock().orElseThrow().projects(), _ -> false)
+                        .stream())
+            .flatMap(stops -> stops)
             .filter(result -> policy.evaluate(result).fails())
             .findFirst();
     if (stop.isPresent()) {
       throw AsamanException.badFile(
           plan.request().lockFile(), stop.get().wheelComparison().explanation().orElseThrow());
     }
+  }
+
+  private SortedMap<String, Digest> fetchOwnTools(SyncProject project, BuildPlanner planner) {
+    PackageIndexClient index = project.indexesOfBuilds(planner).toolIndex();
+    SortedMap<String, Digest> files = new TreeMap<>();
+    for (OwnProjectPins pins : project.committedLock().orElseThrow().projects()) {
+      pins.listFiles()
+          .forEach((tool, toolFiles) -> {
+            for (DistributionFile file : toolFiles) {
+              Digest content = index.downloadPinned(tool.name(), file, engine.store());
+              String folder = file.isWheel() ? "wheels" : "sdists";
+              files.put(OfflineBundle.memberPath(folder, file.filename(), content), content);
+            }
+          });
+    }
+    return files;
   }
 
   private static void warnOfLocalTools(SyncPlan plan, ProgressListener listener) {

@@ -12,6 +12,7 @@ import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FolderLock;
 import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.OnlineCheck;
@@ -23,6 +24,7 @@ import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.LongBuildPolicy;
 import org.asaman.sync.build.MuslImageCheck;
 import org.asaman.sync.build.SyncBuilder;
+import org.asaman.sync.check.MalwareCheck;
 import org.asaman.sync.install.EnvironmentReport;
 import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
@@ -81,12 +83,16 @@ public record Sync(
               log);
     }
     BacklogStep.requireNoStopUnlessChecked(plan);
+    new MalwareCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
     UpdateStep updates = new UpdateStep(engine, log, checksAll);
     try {
+      GateStep gate =
+          new GateStep(
+              engine, log, updates, command, target.map(env -> LockedInterpreter.of(env.python())));
       plan =
-          new SyncBuilder(engine, log, command, longBuilds, new GateStep(engine, log, updates)::run)
+          new SyncBuilder(engine, log, command, longBuilds, gate::run)
               .build(
                   plan, settings -> plan(ProjectLayout.of(layout.input(), settings), hasher, log));
       // The build may have pinned new tools, which the first plan did not know.
@@ -105,8 +111,7 @@ public record Sync(
     }
     Optional<EnvironmentReport> environment = Optional.empty();
     if (target.isPresent()) {
-      BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
-      environment = Optional.of(new InstallStep(planner, plan, target.get(), hasher, log).run());
+      environment = Optional.of(new InstallStep(engine, plan, target.get(), hasher, log).run());
     }
 
     if (plan.request().upgrade().isUpgrade()) {

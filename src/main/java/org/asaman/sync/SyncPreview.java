@@ -16,6 +16,7 @@ import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.OwnProjects;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -95,7 +96,8 @@ public record SyncPreview(
         new PatchedPackageBlocker(plan, engine.newPlanner(project.files(), listener), listener)
             .findChanges(),
         request.lockFile(),
-        project.outdated(),
+        Stream.concat(project.outdated().stream(), OwnProjects.findUnpinned(project).stream())
+            .toList(),
         upgrade,
         plan.subjects(PlannedWheel.Action.KEEP).stream()
             .filter(name -> !tag.contains(name) && !patched.contains(name))

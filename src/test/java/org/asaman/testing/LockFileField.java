@@ -12,12 +12,11 @@ import java.util.List;
 ///
 /// @param free true if the lock file's author is free to choose the value, false if asaman can
 ///   recompute it from the project's files and the free fields
-/// @param hermetic true if the test needs a hermetic lock file, which also pins Python and the
-///   compilers
+/// @param isPlain false if an end-to-end test changes the field, as in a hermetic lock file
 /// @param pattern a regular expression that finds the field in a lock file
 /// @param replacement the text that replaces the match, to change the field's value
 public record LockFileField(
-    String name, boolean free, boolean hermetic, String pattern, String replacement) {
+    String name, boolean free, boolean isPlain, String pattern, String replacement) {
   public static List<LockFileField> readAll() throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/org/asaman/lock-fields.txt")).stream()
         .filter(line -> !line.startsWith("#"))
@@ -26,12 +25,13 @@ public record LockFileField(
   }
 
   private static LockFileField parseFieldLine(String line) {
-    assertThat(line).matches("\\S+ \\| (free|derived) \\| (plain|hermetic|pythons) \\| .+ \\| .+");
+    assertThat(line)
+        .matches("\\S+ \\| (free|derived) \\| (plain|hermetic|pythons|own) \\| .+ \\| .+");
     String[] columns = line.split(" \\| ", -1);
     return new LockFileField(
         columns[0],
         columns[1].equals("free"),
-        !columns[2].equals("plain"),
+        columns[2].equals("plain"),
         columns[3],
         columns[4].replace("\\n", "\n").replace('\\', '$'));
   }

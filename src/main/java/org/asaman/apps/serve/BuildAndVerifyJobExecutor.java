@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.GitRepositoryCheckResult;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -19,6 +20,9 @@ public interface BuildAndVerifyJobExecutor {
   List<DistributionFile> selectInstallableFiles(DependencyToVerify dependency);
 
   WheelVerificationResult verify(StoredWheelVerification wheel) throws InterruptedException;
+
+  /// Compares a wheel with its sdist, without a build.
+  WheelVerificationResult checkQuickly(WheelName wheel, String sha256) throws InterruptedException;
 
   /// Builds a wheel from an sdist into `outputDirectory`, and returns the wheel's path.
   Path build(StoredWheelVerification sdist, Path outputDirectory) throws InterruptedException;

@@ -14,12 +14,14 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
 
 /// Serves downloads of wheels, sdists and wheel metadata. A file that `policy` refuses gets HTTP
 /// 403.
 record FileDownloadHandler(
     ServerPackageCatalog catalog,
     UnverifiedWheelServingPolicy policy,
+    FirstDownloadCheck firstCheck,
     PackageIndexClient index,
     DiskCacheStore store,
     WheelVerificationDatabase database,
@@ -74,8 +76,25 @@ record FileDownloadHandler(
     catalog.prioritizeDownloadedFile(listing, file, DOWNLOAD_QUEUE_PRIORITY);
     ProjectName project = listing.project().name();
     UnverifiedWheelAndSdistFinder.Failure failure = listing.failures().get(file);
-    if (failure != null && policy.refuses(file, failure)) {
-      String reason = failure.reason() + ServerBaseUrl.of(request).formatProjectLinkSuffix(project);
+    Optional<String> refusal =
+        Optional.ofNullable(failure)
+            .filter(found -> policy.refuses(file, found))
+            .map(UnverifiedWheelAndSdistFinder.Failure::reason);
+    Optional<Digest> checked = Optional.empty();
+    Optional<WheelName> wheel = WheelName.tryParse(file.filename());
+    if (refusal.isEmpty()
+        && failure != null
+        && failure.isUnseen()
+        && policy != UnverifiedWheelServingPolicy.WARN
+        && wheel.isPresent()
+        && !file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)) {
+      // The client gets exactly the bytes that were checked.
+      checked = Optional.of(index.downloadPinned(project, file, store));
+      store.indexBySha256(checked.get());
+      refusal = firstCheck.findDifference(wheel.get(), checked.get().hash());
+    }
+    if (refusal.isPresent()) {
+      String reason = refusal.get() + ServerBaseUrl.of(request).formatProjectLinkSuffix(project);
       response.status(
           Status.create(Status.FORBIDDEN_403.code(), toReasonPhrase("asaman: " + reason)));
       HttpResponseSender.sendText(response, "text/plain", reason + "\n");
@@ -91,7 +110,7 @@ record FileDownloadHandler(
     }
     response.header(HeaderNames.CONTENT_TYPE, HttpResponseSender.OCTET_STREAM_TYPE);
     Optional<Digest> cachedDigest =
-        sha256.isEmpty() ? Optional.empty() : store.findBySha256(sha256);
+        checked.or(() -> sha256.isEmpty() ? Optional.empty() : store.findBySha256(sha256));
     if (cachedDigest.isEmpty()
         && file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)) {
       cachedDigest = database.findBuiltWheelContent(sha256).map(store::put);

@@ -111,6 +111,7 @@ public final class PackageIndexServer implements AutoCloseable {
         new FileDownloadHandler(
             catalog,
             servingPolicy,
+            new FirstDownloadCheck(dependencies.jobExecutor(), verificationPolicy),
             dependencies.upstreamIndex(),
             dependencies.cache(),
             database,

@@ -11,6 +11,7 @@ import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationPolicyDecision;
@@ -26,10 +27,11 @@ record UnverifiedWheelAndSdistFinder(
   ///
   /// @param reason the explanation for the user
   /// @param differs whether the gate stops the file for a difference from its source
-  record Failure(String reason, boolean differs) {
+  /// @param isUnseen whether no rebuild has been compared with the wheel
+  record Failure(String reason, boolean differs, boolean isUnseen) {
     static final Failure PENDING =
-        new Failure("not verified yet; try again in a few minutes", false);
-    static final Failure NO_WHEEL = new Failure("this version has no verified wheel", false);
+        new Failure("not verified yet; try again in a few minutes", false, true);
+    static final Failure NO_WHEEL = new Failure("this version has no verified wheel", false, false);
 
     Failure worse(Failure other) {
       return other.differs && !differs ? other : this;
@@ -94,7 +96,8 @@ record UnverifiedWheelAndSdistFinder(
                 ? Optional.of(
                     new Failure(
                         (wheel.result().matchLevel() + ": " + row.orElseThrow().summary()).strip(),
-                        wheel.differs()))
+                        wheel.differs(),
+                        /* isUnseen= */ wheel.result().matchLevel() == WheelMatchLevel.UNKNOWN))
                 : findRepositoryFailure(wheel))
         .orElse(Optional.of(Failure.PENDING));
   }
@@ -128,6 +131,7 @@ record UnverifiedWheelAndSdistFinder(
         .repositoryDecision()
         .filter(VerificationPolicyDecision::fails)
         .map(VerificationPolicyDecision::remainingResult)
-        .map(result -> new Failure(result.label() + ": " + result.summary(), wheel.differs()));
+        .map(result ->
+            new Failure(result.label() + ": " + result.summary(), wheel.differs(), false));
   }
 }

@@ -113,6 +113,11 @@ public record BuildVariant(
     return withRunnerOption("sdist", true);
   }
 
+  /// Returns a copy that only asks the backend what a wheel and an editable wheel require.
+  public BuildVariant forInstallRequirements() {
+    return withRunnerOption("install_requirements", true);
+  }
+
   /// Returns a copy that restricts which versions of Rust crates may be chosen. This matters only
   /// for packages without a `Cargo.lock`.
   public BuildVariant withCrateConstraints(CrateVersionConstraints constraints) {

@@ -53,6 +53,11 @@ public final class IndexHttpClient {
       return Map.of();
     }
 
+    /// Returns the body of a query that must be posted.
+    default Optional<String> json() {
+      return Optional.empty();
+    }
+
     default ResponseBodyStream.TimeLimit timeLimit() {
       return ResponseBodyStream.TimeLimit.INDEX_PAGE;
     }
@@ -286,7 +291,10 @@ public final class IndexHttpClient {
       requestHeaders.putAll(request.requestHeaders());
       sentAuthorization.ifPresent(value -> requestHeaders.put("Authorization", value));
       HttpResponse response =
-          connections.get().get(addToken.apply(url), requestHeaders, request.timeLimit(), wait);
+          connections
+              .get()
+              .request(
+                  addToken.apply(url), requestHeaders, request.json(), request.timeLimit(), wait);
       try (InputStream _ = response.body()) {
         int status = response.status();
         Optional<String> location = response.header("Location");
@@ -350,11 +358,12 @@ public final class IndexHttpClient {
       HttpResponse response =
           connections
               .get()
-              .get(
+              .request(
                   addToken.apply(rootUrl),
                   authorizationFor(rootUrl)
                       .map(value -> Map.of("Authorization", value))
                       .orElse(Map.of()),
+                  Optional.empty(),
                   ResponseBodyStream.TimeLimit.INDEX_PAGE,
                   wait);
       response.body().close();

@@ -2,7 +2,6 @@ package org.asaman.engine.pinning;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -103,9 +102,7 @@ public record ProjectLockfileGenerator(
             LockedCrates.NONE,
             requirements.folder().pins(),
             requirements.sdist().installer());
-    SortedMap<Release, LockedPackage> packages = new TreeMap<>(Map.of(entry.release(), entry));
-    return new BuildLock(
-            LockedInterpreter.of(target.python()), /* fromSource= */ false, packages, lockedTools)
+    return BuildLock.ofProject(LockedInterpreter.of(target.python()), entry, lockedTools)
         .withToolchain(target.toolchain());
   }
 

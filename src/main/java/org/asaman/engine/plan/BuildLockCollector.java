@@ -16,6 +16,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.lock.file.OwnProjectPins;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.formats.requirements.Release;
@@ -79,7 +80,8 @@ public final class BuildLockCollector {
 
   /// Returns the new lock, unless a package could not be pinned.
   public Optional<MultiTargetBuildLock> result() {
-    return hasFailed ? Optional.empty() : Optional.of(new MultiTargetBuildLock(targets));
+    List<OwnProjectPins> projects = oldLock.map(MultiTargetBuildLock::projects).orElse(List.of());
+    return hasFailed ? Optional.empty() : Optional.of(new MultiTargetBuildLock(targets, projects));
   }
 
   /// A package's entry, and the lock that has it.

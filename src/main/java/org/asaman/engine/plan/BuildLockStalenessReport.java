@@ -28,6 +28,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.lock.file.OwnProjectPins;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.python.LinuxPlatformTag;
@@ -226,6 +227,34 @@ public record BuildLockStalenessReport(
     report.compareCutoff(entry, settings);
     report.compareToolSources(entry, project.installer());
     return report;
+  }
+
+  /// Returns the reasons why the pins of the user's own project are out of date.
+  public static List<Difference> compare(
+      OwnProjectPins pins, OwnProject project, BuildSettings settings) {
+    BuildLockStalenessReport report =
+        new BuildLockStalenessReport(pins.lock(), Map.of(), Map.of(), new ArrayList<>());
+    LockedPackage entry = pins.entry();
+    if (!entry.backend().equals(project.buildSystem().backend())
+        || !entry.backendPath().equals(project.buildSystem().backendPath())
+        || !entry.requires().equals(project.requires())) {
+      report.addDifference(Reason.SETTINGS, "its build backend or build requirements changed");
+    }
+    report.compareInstallerSettings(
+        entry,
+        entry.installer().withoutExcludeNewer(),
+        project.toolSettings().withoutExcludeNewer());
+    ExcludeNewerChange.of(pins.lock(), entry, project.installer(), settings.cutoff())
+        .ifPresent(report::checkPinAges);
+    if (project.urls().isEmpty()) {
+      report.compareToolSources(entry, project.installer());
+    }
+    return report.differences.stream()
+        .map(difference ->
+            new Difference(
+                difference.reason(),
+                "your project " + project.name() + ": " + difference.message()))
+        .toList();
   }
 
   public boolean has(Reason reason) {

@@ -135,6 +135,17 @@ public record BuildPlanner(
         request.projects().stream()
             .map(folder -> projectPlanner.planBuild(folder, readInstallerConfig(plan, folder)))
             .toList();
+    if (request.settings().isolation()) {
+      Object input = request.requirements().stream().findFirst().orElse(Path.of("REQUIREMENTS"));
+      packages.stream()
+          .filter(packagePlan -> packagePlan.lockedPins().isEmpty())
+          .forEach(
+              unlocked -> unlocked.installer().protections().requireUnlockedBuildAllowed(input));
+      projects.stream()
+          .filter(project -> project.lock().isEmpty())
+          .forEach(project ->
+              project.installer().protections().requireUnlockedBuildAllowed(project.folder()));
+    }
     BuildPlan completePlan = plan.withPackages(packages, publishedWheels, projects);
     return withToolchain(
         completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
@@ -247,6 +258,13 @@ public record BuildPlanner(
     }
     reportOmissions(plan);
     return plan.withPackages(packages, publishedWheels, List.of());
+  }
+
+  /// Creates a plan without packages for a Python of this machine, whatever the build lock pins.
+  public BuildPlan planOnHost(
+      BuildRequest request, InterpreterFilteredRequirements input, PythonInterpreter python) {
+    return createBasePlan(
+        request, TargetSystem.of(python, resources, request.sandbox()), List.of(input));
   }
 
   /// Returns a copy of `report` that also marks a lock entry as outdated if `exclude-newer` has

@@ -97,7 +97,7 @@ public record OutputAsInputGuard(Path outputFolder, List<RequirementLine> lines)
   /// Returns true if the location is inside the output folder.
   ///
   /// @param location a URL, or a path relative to `base`
-  public boolean contains(String location, Path base) {
+  private boolean contains(String location, Path base) {
     // A malformed location cannot refer to the output folder.
     return ExceptionTranslator.tryParse(() ->
             (location.contains("://") || location.startsWith("file:"))

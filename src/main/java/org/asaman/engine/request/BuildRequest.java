@@ -123,6 +123,23 @@ public record BuildRequest(
     return copyWith(packages, enabled, bundle);
   }
 
+  public BuildRequest withSandbox(SandboxKind newSandbox) {
+    return new BuildRequest(
+        requirements,
+        sdists,
+        projects,
+        noHash,
+        lockRequiredBy,
+        bundle,
+        settings,
+        pythons,
+        newSandbox,
+        rootfs,
+        index,
+        servers,
+        packages);
+  }
+
   public BuildRequest withBundle(Optional<Path> newBundle) {
     return copyWith(packages, noHash, newBundle);
   }

@@ -89,7 +89,8 @@ public record LockUpdateOptions(
             Message.of("`asaman lock` does not upgrade the Rust crate " + name)
                 .withCause("that needs a patch of the package's Cargo.lock")
                 .withHints(Hint.command(purpose, "asaman", "sync", "--upgrade", name)));
-      } else if (lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))) {
+      } else if (lock.allLocks().stream().noneMatch(target -> canUpgrade(name, target))
+          && lock.projects().stream().noneMatch(pins -> pins.lock().hasProject(name))) {
         warnings.add(
             Message.of("`--upgrade " + name + "` has no effect")
                 .withCause(

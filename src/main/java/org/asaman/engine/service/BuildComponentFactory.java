@@ -64,6 +64,7 @@ import org.asaman.engine.pinning.BuildRequirementPinner.RequestedBuilds;
 import org.asaman.engine.pinning.LockAndBuildResult;
 import org.asaman.engine.pinning.LockEntryFactory;
 import org.asaman.engine.pinning.OfflineBundleDownloader;
+import org.asaman.engine.pinning.OwnToolProvider;
 import org.asaman.engine.pinning.ProjectLockfileGenerator;
 import org.asaman.engine.pinning.RequirementsLockfileGenerator;
 import org.asaman.engine.plan.BuildPlan;
@@ -235,7 +236,8 @@ final class BuildComponentFactory {
             toolDownloader,
             toolVerifier,
             sourceToolBuilder,
-            toolAgeCheck);
+            toolAgeCheck,
+            actionFactory.isSandboxed());
     SourceVersionFinder versionFinder =
         new SourceVersionFinder(sourceFetcher, system, toolSelector, frontend);
     sourcePreparer =
@@ -496,15 +498,7 @@ final class BuildComponentFactory {
 
   private LockAndBuildResult lockAndBuild(LockfileUpdatePlan lockPlan, RequestedBuilds builds)
       throws InterruptedException {
-    Path lockFolder = lockPlan.file().path().toAbsolutePath().resolveSibling("");
-    LockEntryFactory entryFactory =
-        new LockEntryFactory(
-            lockFolder,
-            sourceFetcher,
-            indexes.toolIndex(),
-            toolDownloader,
-            sourceToolBuilder,
-            system.toolPython());
+    LockEntryFactory entryFactory = newEntryFactory(lockPlan.file().path());
     if (!plan.projects().isEmpty()) {
       ProjectLockfileGenerator locker =
           new ProjectLockfileGenerator(
@@ -517,6 +511,20 @@ final class BuildComponentFactory {
           new BuildRequirementPinner(wheelBuilder, prefetcher, entryFactory, lockPlan, builds);
       return new RequirementsLockfileGenerator(lockPlan, pinner, wheelDownloader).run(builds);
     }
+  }
+
+  private LockEntryFactory newEntryFactory(Path lockFile) {
+    return new LockEntryFactory(
+        lockFile.toAbsolutePath().resolveSibling(""),
+        sourceFetcher,
+        indexes.toolIndex(),
+        toolDownloader,
+        sourceToolBuilder,
+        system.toolPython());
+  }
+
+  OwnToolProvider newOwnToolProvider(Path lockFile) {
+    return new OwnToolProvider(resources, plan, toolSelector, frontend, newEntryFactory(lockFile));
   }
 
   OfflineBundleDownloader newBundleDownloader(Map<String, Digest> files) {

@@ -3,6 +3,7 @@ package org.asaman.engine.service;
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
@@ -42,6 +44,7 @@ import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.pinning.LockAndBuildResult;
+import org.asaman.engine.pinning.OwnToolProvider;
 import org.asaman.engine.plan.BuildLockCollector;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
@@ -59,12 +62,15 @@ import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.request.OutputFolderLayout;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.source.crates.CrateUpdate;
 import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
@@ -561,6 +567,44 @@ public final class WheelBuildService implements AutoCloseable {
     requireSandbox(plan.request());
     return newLocalComponents(plan, planner.listener())
         .updateCrates(plan.packages().getFirst(), names);
+  }
+
+  /// Returns the provider of the build tools of the user's own projects, for the Python of `plan`.
+  ///
+  /// @param date the newest tools for building a tool that has no wheel
+  public OwnToolProvider ownTools(
+      BuildPlan plan,
+      Path lockFile,
+      Optional<Instant> date,
+      CachePolicy cachePolicy,
+      BuildPlanner planner) {
+    BuildSettings settings =
+        date.map(time -> new ExcludeNewerCutoff(time, ExcludeNewerCutoff.Reason.INSTALLER))
+            .map(plan.request()::withDefaultCutoff)
+            .orElse(plan.request())
+            .settings();
+    // These steps build no wheel of the sync, so they must not show up among its builds.
+    ProgressListener messages =
+        event -> {
+          if (event instanceof ProgressEvent.Warning
+              || event instanceof ProgressEvent.SkippedOffline
+              || event instanceof ProgressEvent.UncacheableRun) {
+            planner.listener().onEvent(event);
+          }
+        };
+    return new BuildComponentFactory(
+            resources,
+            plan.withSettings(
+                settings.forRebuild(
+                    settings.output(),
+                    settings.epoch(),
+                    BuildDepsInstallMode.BINARY,
+                    WheelRepairSettings.NONE)),
+            planner.systemFactory().indexClients(plan),
+            Optional.empty(),
+            cachePolicy,
+            messages)
+        .newOwnToolProvider(lockFile);
   }
 
   /// Copies the files of the request's `--bundle` into the cache, once. Returns empty without one.

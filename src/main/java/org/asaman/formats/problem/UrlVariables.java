@@ -72,10 +72,12 @@ public final class UrlVariables {
   }
 
   /// Hides what may be a token in the path of an index that the user's own settings name: a long
-  /// segment with a digit. A file with such a URL is found again by its hash.
+  /// segment with a digit, or a capital letter inside. A file with such a URL is found again by its
+  /// hash.
   public static void rememberTokens(URI index) {
     Stream.of(String.valueOf(index.getPath()).split("/"))
-        .filter(segment -> segment.matches(".*\\d.*") && index.getHost() != null)
+        .filter(segment ->
+            segment.matches(".*(\\d|[a-z].*[A-Z]|[A-Z].*[A-Z]).*") && index.getHost() != null)
         .forEach(segment -> rememberSegment(segment, "${TOKEN}"));
   }
 

@@ -149,6 +149,17 @@ public final class TomlTableReader {
         includedKeys.contains(path.getFirst()) && !excludedKeys.contains(path.getLast()));
   }
 
+  /// Serializes these keys as a TOML document, each from the first table that has it.
+  public static String mergeToToml(List<TomlTableReader> tables, List<String> keys) {
+    Map<String, Object> values = new TreeMap<>();
+    tables
+        .reversed()
+        .forEach(table ->
+            values.putAll(
+                table.toFilteredMap(List.of(), (path, _) -> keys.contains(path.getFirst()))));
+    return Toml.toToml(values);
+  }
+
   /// Serializes the keys that `filter` accepts as a TOML document.
   ///
   /// @param filter receives each key's path and the table that contains the key

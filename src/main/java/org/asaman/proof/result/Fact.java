@@ -195,8 +195,12 @@ public enum Fact {
   HAS_NEW_CAPABILITY,
 
   // A wheel that is new to its project.
-  /// The wheel lacks a module or data file of the published wheel.
+  /// The wheel lacks a module or data file of the published wheel, or a file in Git LFS.
   LACKS_PUBLISHED_FILES,
+  /// The build changed or added code, and the published wheel agrees with the source.
+  HAS_CODE_OF_BUILD,
+  /// Only a branch lists the wheel, and a rebuild on this machine gives other bytes.
+  DIFFERS_FROM_REBUILD,
   /// A change of the user's patch has not reached the wheel, or the patch had no effect.
   LACKS_PATCH,
   /// The wheel has a module at the same path as another wheel, with different bytes.

@@ -467,13 +467,7 @@ public record WheelVerificationService(
 
     try (WheelBuildService.RebuildSession session = openRebuildSession()) {
       WheelVerificationPipeline pipeline = createPipeline(session);
-      Digest wheelDigest =
-          pipeline
-              .fetcher()
-              .download(new WheelToVerify.Published(name.fileName(), sha256, Optional.empty()));
-      ReleaseVerificationPlan plan =
-          ReleaseVerificationPlan.forWheel(
-              new WheelToVerify.OnDisk(buildService.store().verifiedPath(wheelDigest), name));
+      ReleaseVerificationPlan plan = download(name, sha256, pipeline);
       // Do not fall back to a file comparison for another platform, because `asaman serve` counts
       // only rebuilt wheels as verified.
       CheckMode checkMode =
@@ -489,6 +483,26 @@ public record WheelVerificationService(
       }
       return result;
     }
+  }
+
+  /// Downloads one wheel from the package index, and compares it with its sdist without a build.
+  public WheelVerificationResult checkPublishedWheelQuickly(WheelName name, String sha256)
+      throws InterruptedException {
+    try (WheelBuildService.RebuildSession session =
+        openRebuildSession(VerificationPythonFinder.Scope.TARGET)) {
+      WheelVerificationPipeline pipeline = createPipeline(session);
+      return pipeline.runQuickChecksOnly(List.of(download(name, sha256, pipeline))).getFirst();
+    }
+  }
+
+  private ReleaseVerificationPlan download(
+      WheelName name, String sha256, WheelVerificationPipeline pipeline) {
+    Digest wheel =
+        pipeline
+            .fetcher()
+            .download(new WheelToVerify.Published(name.fileName(), sha256, Optional.empty()));
+    return ReleaseVerificationPlan.forWheel(
+        new WheelToVerify.OnDisk(buildService.store().verifiedPath(wheel), name));
   }
 
   /// Compares one sdist with its Git repository. The verification policy must have repository

@@ -20,8 +20,13 @@ import org.asaman.sync.write.SettingsWriter;
 /// The builds of a sync: they need the Python of the build lock, and each wheel gets the load test.
 ///
 /// @param announcer empty when a build is repeated with other settings
-record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> announcer)
+record BuildForSync(
+    BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> announcer, boolean isStrict)
     implements BuildPurpose {
+  BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> announcer) {
+    this(planner, log, announcer, /* isStrict= */ false);
+  }
+
   @Override
   public void beforeDownloads() throws InterruptedException {
     if (announcer.isPresent()) {

@@ -18,6 +18,9 @@ public interface BuildPurpose {
   /// Called before the first build, with a request that has the exact Python versions.
   default void beforeBuilds(SyncProject project, SyncRequest request) {}
 
+  /// Whether a build fails if the index does not confirm its pins.
+  boolean isStrict();
+
   /// Whether the engine should build or download this wheel.
   boolean needs(PlannedWheel planned);
 

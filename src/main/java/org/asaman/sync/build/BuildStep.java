@@ -49,8 +49,7 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
       return new LockUpdater(engine, planner)
           .run(start, request -> purpose.beforeBuilds(project, request), true);
     }
-    planner.warnAboutUnusedSettings(
-        project.request().build(), project.committedLock().orElseThrow());
+    planner.warnAboutUnusedSettings(project.request().build(), project.currentLock().orElseThrow());
     purpose.beforeBuilds(project, project.request());
     return start;
   }
@@ -66,8 +65,7 @@ public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPur
     }
     planner.listener().onEvent(new ProgressEvent.Stage("building for Python " + target.key()));
     BuildPlan wheels =
-        planBuilds(
-            planner, purpose.request(plan, target), target, missing, plan.request().verifies());
+        planBuilds(planner, purpose.request(plan, target), target, missing, purpose.isStrict());
     LockAndBuildResult result =
         engine.build(
             new SingleTargetBuildPlan(

@@ -12,6 +12,7 @@ import org.asaman.sync.log.CratePatch;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.plan.WheelMarks;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.write.SettingsWriter;
@@ -83,9 +84,14 @@ public record SyncBuilder(
         return buildAgain(SettingsWriter.saveAndRead(patches, log), replanner);
       }
     }
+    BuildPlanner finalPlanner = engine.newPlanner(results.plan().project().files(), log);
+    results =
+        new BuildResults(
+            new OwnToolStep(engine, finalPlanner).run(results.plan()),
+            results.outcomes(),
+            results.failedOn());
     SyncProject project = results.plan().project();
-    PlannedWheelChecker checker =
-        new PlannedWheelChecker(engine, engine.newPlanner(project.files(), log), results);
+    PlannedWheelChecker checker = new PlannedWheelChecker(engine, finalPlanner, results);
     List<PackageBuildOutcome.Failed> unloadable = checker.run(PlannedWheelChecker.SHARED);
     checker.run(PlannedWheelChecker.FINAL);
     List<PackageBuildOutcome.Failed> failures = checker.results().failures();
@@ -109,7 +115,15 @@ public record SyncBuilder(
       throw new FailureSummary(plan, command, published, engine.store(), results.failedOn())
           .of(failures);
     }
-    return new BuildTagStep(engine.store()).run(results.plan());
+    SyncPlan tagged = new BuildTagStep(engine.store()).run(results.plan());
+    WheelMarks marks = new WheelMarks(tagged.request(), engine.store());
+    for (int i = 0; i < tagged.wheels().size(); i++) {
+      PlannedWheel before = results.plan().wheels().get(i);
+      if (before.needsBuildTag() && marks.isTrusted(before)) {
+        marks.markTrusted(tagged.wheels().get(i));
+      }
+    }
+    return tagged;
   }
 
   private SyncPlan buildAgain(ProjectConfig settings, Replanner replanner)

@@ -14,6 +14,8 @@
 ///   outdated one for `--fix`. The sync then goes on as with any new patch.
 /// - [ComparisonBuildRunner] lets a check build a planned wheel from a changed source.
 /// - [PatchCheckRunner] checks that a wheel contains its patches, for a sync and `asaman sbom`.
+/// - [OwnToolStep] pins the build tools of the user's own projects.
+/// - [BranchWheelRebuilds] rebuilds the wheels that only a branch lists.
 /// - [BundleCheck] requires that a bundle has the locked files.
 /// - [MuslImageCheck] warns if the compiled wheels do not fit the image in a `Dockerfile`.
 /// - [BuildTagStep] adds an automatic build tag to an existing wheel, as the tag does not affect

@@ -1,16 +1,17 @@
 package org.asaman.sync.check;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.patch.PatchCheckReporter;
 import org.asaman.engine.build.patch.PatchCheckResult;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
-import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
@@ -18,23 +19,33 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.fetch.PatchedSource;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.GitLfsPointerDetector;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.sync.build.PatchCheckRunner;
 import org.asaman.sync.build.SdistPrefetcher;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
 
-/// Finds what a project's new, self-built wheels lack: files of the published wheel, and changes of
-/// their patches. `asaman sync` and `asaman verify wheels --since` hand the results to the gate.
+/// Finds the faults of a project's new, self-built wheels: code that the build has put in, and
+/// missing files of the published wheel or changes of patches. `asaman sync` and `asaman verify
+/// wheels --since` hand the results to the gate.
 ///
 /// @param index the index that has the sdists and the published wheels
 public record BuiltWheelCheck(
@@ -46,9 +57,11 @@ public record BuiltWheelCheck(
             .filter(planned -> planned.entry().isPresent() && planned.chosenWheel().exists())
             .toList();
     List<WheelVerificationResult> results = new ArrayList<>();
-    ParallelTasks.mapIo(built, this::compareWithPublished)
-        .forEach(result -> result.ifPresent(results::add));
+    ParallelTasks.mapIo(built, this::compareWithPublished).forEach(results::addAll);
     for (PlannedWheel planned : built) {
+      if (!planned.isFromIndex()) {
+        findLfsPointers(planned.chosenWheel()).ifPresent(results::add);
+      }
       if (!planned.patches().isEmpty()) {
         results.addAll(checkPatches(planned));
       }
@@ -56,46 +69,122 @@ public record BuiltWheelCheck(
     return results;
   }
 
-  private Optional<WheelVerificationResult> compareWithPublished(PlannedWheel planned) {
-    List<String> paths;
+  private List<WheelVerificationResult> compareWithPublished(PlannedWheel planned) {
     try {
-      paths = findMissedFiles(planned);
+      List<DistributionFile> wheels = listPublishedWheels(planned);
+      Optional<DistributionFile> file = choosePublishedWheel(planned, wheels);
+      Optional<WheelContents> published = file.flatMap(this::readListing);
+      Optional<WheelContents> built =
+          published.flatMap(_ -> WheelContents.read(planned.chosenWheel().file()));
+      if (built.isEmpty()) {
+        return List.of();
+      }
+      SdistPrefetcher sources = new SdistPrefetcher(engine.store(), index);
+      SourcePackage source = sources.fetch(planned);
+      if (source.config().changesSource()) {
+        sources.fetcher(planned).inputDirectory(source).storeFiles();
+      }
+      boolean mayCompile =
+          wheels.stream().anyMatch(wheel -> !WheelName.parse(wheel.filename()).isForAnyPlatform());
+      SortedMap<String, CodeOfBuild.File> code =
+          new CodeOfBuild(source, engine.store(), mayCompile)
+              .find(
+                  planned.chosenWheel(),
+                  new WheelContentsComparison(built.get(), published.get()),
+                  () -> download(file.get()));
+      return Stream.of(
+              describeCode(planned, code),
+              describeMissedFiles(planned, findMissedFiles(planned, built.get(), published.get())))
+          .flatMap(Optional::stream)
+          .toList();
     } catch (AsamanException e) {
-      return Optional.of(
+      return List.of(
           WheelVerificationResult.ofNoAnswer(
               planned.lockedRelease(),
               "cannot compare the built wheel with the published wheel",
               e.problem()));
     }
+  }
+
+  private static Optional<WheelVerificationResult> describeCode(
+      PlannedWheel planned, SortedMap<String, CodeOfBuild.File> code) {
+    if (code.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> tools =
+        planned.entry().orElseThrow().buildRequirements().stream()
+            .map(Release::displayName)
+            .toList();
+    Message message =
+        Message.of("the build put in code that neither the source nor the published wheel has")
+            .withAbbreviatedDetails(List.copyOf(code.keySet()))
+            .withDetails(
+                tools.isEmpty()
+                    ? List.of()
+                    : List.of("built with " + ProblemFormatter.abbreviateList(tools, 10)))
+            .withOutput(
+                code.values().stream()
+                    .flatMap(file -> file.newLines().stream())
+                    .limit(CodeOfBuild.MAX_LINES)
+                    .map(line -> "+" + DisplayTextSanitizer.truncate(line, 200))
+                    .toList())
+            .withHints(
+                Hint.of("if a build tool did that, exclude its release with a build constraint"));
+    Stream<String> lines =
+        code.entrySet().stream().map(file -> file.getKey() + " " + file.getValue().sha256());
+    return Optional.of(
+        WheelVerificationResult.ofFault(
+            planned.chosenWheel().id(),
+            Fact.HAS_CODE_OF_BUILD,
+            new AcceptedFinding.Cause("code-of-build", code.firstKey(), hash(lines)),
+            withOnlyBinaryHint(message, planned)));
+  }
+
+  /// A commit and its archive have only pointers to the files in Git LFS.
+  private static Optional<WheelVerificationResult> findLfsPointers(WheelFile wheel) {
+    try (WheelFileTree files = new WheelFileTree(wheel.fileName(), wheel.file())) {
+      List<String> paths = GitLfsPointerDetector.findPointers(files.paths(), files::readBytes);
+      return paths.stream()
+          .findFirst()
+          .map(first ->
+              WheelVerificationResult.ofFault(
+                  wheel.id(),
+                  Fact.LACKS_PUBLISHED_FILES,
+                  new AcceptedFinding.Cause("lacks-files", first, hash(paths.stream())),
+                  Message.of("the built wheel has Git LFS pointers instead of the files")
+                      .withAbbreviatedDetails(paths)
+                      .withHints(Hint.of("depend on a release or an archive that has the files"))));
+    }
+  }
+
+  /// The published wheel of a patched package would lack the patches.
+  private static Message withOnlyBinaryHint(Message message, PlannedWheel planned) {
+    return planned.patches().isEmpty()
+        ? message.withHints(
+            NativeOrCrossBuildStrategy.of(planned.target().key().platform())
+                .onlyBinaryHint(planned.lockedRelease().name()))
+        : message;
+  }
+
+  private static Optional<WheelVerificationResult> describeMissedFiles(
+      PlannedWheel planned, List<String> paths) {
     if (paths.isEmpty()) {
       return Optional.empty();
     }
     Message message =
         Message.of("the built wheel lacks files of the published wheel")
             .withAbbreviatedDetails(paths);
-    // The published wheel of a patched package would lack the patches.
-    if (planned.patches().isEmpty()) {
-      message =
-          message.withHints(
-              NativeOrCrossBuildStrategy.of(planned.target().key().platform())
-                  .onlyBinaryHint(planned.lockedRelease().name()));
-    }
     return Optional.of(
         WheelVerificationResult.ofFault(
             planned.chosenWheel().id(),
             Fact.LACKS_PUBLISHED_FILES,
             new AcceptedFinding.Cause("lacks-files", paths.getFirst(), hash(paths.stream())),
-            message));
+            withOnlyBinaryHint(message, planned)));
   }
 
-  private List<String> findMissedFiles(PlannedWheel planned) {
-    List<String> paths =
-        findPublishedWheel(planned)
-            .flatMap(this::readListing)
-            .flatMap(published ->
-                WheelContents.read(planned.chosenWheel().file())
-                    .map(built -> new MissedFiles(built, published).list()))
-            .orElse(List.of());
+  private List<String> findMissedFiles(
+      PlannedWheel planned, WheelContents built, WheelContents published) {
+    List<String> paths = new MissedFiles(built, published).list();
     if (paths.isEmpty()) {
       return paths;
     }
@@ -115,19 +204,19 @@ public record BuiltWheelCheck(
   /// Returns empty for a wheel that is no ZIP archive. Throws if the index does not serve the
   /// wheel.
   private Optional<WheelContents> readListing(DistributionFile wheel) {
-    DiskCacheStore store = engine.store();
     return index
-        .summarizeWheel(wheel, store)
-        .or(() ->
-            WheelContents.read(store.verifiedPath(index.download(wheel, wheel.hashes(), store))));
+        .summarizeWheel(wheel, engine.store())
+        .or(() -> WheelContents.read(download(wheel)));
   }
 
-  /// Returns a wheel that was published with the locked sdist. It prefers a wheel that the
-  /// application's lock allows, and then a pure one, which shows what the package needs at least.
-  /// The choice does not depend on this machine, so that every machine gives the same verdict.
-  private Optional<DistributionFile> findPublishedWheel(PlannedWheel planned) {
+  private Path download(DistributionFile wheel) {
+    return engine.store().verifiedPath(index.download(wheel, wheel.hashes(), engine.store()));
+  }
+
+  /// Returns the wheels that were published with the locked sdist.
+  private List<DistributionFile> listPublishedWheels(PlannedWheel planned) {
     if (!planned.isFromIndex() || index.isOffline()) {
-      return Optional.empty();
+      return List.of();
     }
     // A `--find-links` directory may hold the user's own builds, so it is only the last resort.
     List<DistributionFile> files =
@@ -137,13 +226,18 @@ public record BuiltWheelCheck(
                 .toList();
     if (files.stream()
         .noneMatch(file -> !file.isWheel() && file.mayHaveAnyHash(planned.lockedFile().hashes()))) {
-      return Optional.empty();
+      return List.of();
     }
-    return files.stream()
-        .filter(file ->
-            WheelName.tryParse(file.filename())
-                .filter(planned.target().python()::canInstall)
-                .isPresent())
+    return files.stream().filter(file -> WheelName.tryParse(file.filename()).isPresent()).toList();
+  }
+
+  /// Prefers a wheel that the application's lock allows, and then a pure one, which shows what the
+  /// package needs at least. The choice does not depend on this machine, so that every machine
+  /// gives the same verdict.
+  private static Optional<DistributionFile> choosePublishedWheel(
+      PlannedWheel planned, List<DistributionFile> wheels) {
+    return wheels.stream()
+        .filter(file -> planned.target().python().canInstall(WheelName.parse(file.filename())))
         .min(
             Comparator.comparing((DistributionFile file) -> !file.isLockedBy(planned.line()))
                 .thenComparing(file -> !WheelName.parse(file.filename()).isForAnyPlatform())

@@ -10,6 +10,7 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.MachineCode;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
@@ -48,6 +49,22 @@ record ComparedWheel(
       }
     }
     return new FileTreeWithRenamedPaths(archive, members);
+  }
+
+  /// Prepares `archive` for a comparison with the files of the other wheel.
+  ///
+  /// @param files the result of [#layOut] for `archive`
+  static ComparedWheel of(
+      WheelFileTree archive,
+      FileTreeWithRenamedPaths files,
+      FileTreeWithRenamedPaths otherFiles,
+      WheelName builtName,
+      WheelSourceFiles source) {
+    return new ComparedWheel(
+        archive,
+        files,
+        PublishedAndExpectedFileTrees.forWheelAndRebuild(
+            builtName, files, otherFiles, source::project));
   }
 
   boolean has(String path) {

@@ -26,7 +26,6 @@ import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 
@@ -131,17 +130,9 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
           ComparedWheel.layOut(publishedArchive, wheel.release());
       FileTreeWithRenamedPaths builtFiles = ComparedWheel.layOut(builtArchive, name.release());
       ComparedWheel published =
-          new ComparedWheel(
-              publishedArchive,
-              publishedFiles,
-              PublishedAndExpectedFileTrees.forWheelAndRebuild(
-                  name, publishedFiles, builtFiles, source::project));
+          ComparedWheel.of(publishedArchive, publishedFiles, builtFiles, name, source);
       ComparedWheel built =
-          new ComparedWheel(
-              builtArchive,
-              builtFiles,
-              PublishedAndExpectedFileTrees.forWheelAndRebuild(
-                  name, builtFiles, publishedFiles, source::project));
+          ComparedWheel.of(builtArchive, builtFiles, publishedFiles, name, source);
       return Stream.concat(
               new WheelFileComparer(wheel, published, built, source).findDifferences().stream(),
               new WheelMetadataComparer(published, built).findDifferences(lostPackages).stream())

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,10 +21,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.python.PythonSource;
-import org.asaman.formats.python.PythonToken;
-import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
@@ -53,7 +48,6 @@ record WheelFileComparer(
 
   private static final int MAX_VERSION_FILE_BYTES = 4096;
   private static final int MAX_SHEBANG_BYTES = 256;
-  private static final Pattern COMMENT_OR_SPACE_PATTERN = Pattern.compile("#.*|\\s+");
 
   /// Matches a directory such as `docs` or `examples` inside a package, which is usually not needed
   /// at run time.
@@ -237,7 +231,8 @@ record WheelFileComparer(
     // compilers and paths into them, and a patch can change them indirectly.
     boolean expectsOtherOutput = !wheel.pure() || source.isPatched();
     return isAuxiliary(built, path)
-        || hasSameCode(path)
+        || (path.endsWith(".py")
+            && PythonCode.isSame(built.files().readBytes(path), published.files().readBytes(path)))
         || (expectsOtherOutput
             && built.member(path).size() > 0
             && source.isGenerated(path, built.files()));
@@ -249,30 +244,6 @@ record WheelFileComparer(
     return !WheelContents.isModuleOrData(side.files().originalPath(path))
         && !path.contains("/.")
         && (FileKind.of(path) == FileKind.DATA || path.contains("__pycache__/"));
-  }
-
-  /// Returns true for a module in which only comments and blank space have changed.
-  private boolean hasSameCode(String path) {
-    Optional<String> code = readCode(built, path);
-    Optional<String> publishedCode = readCode(published, path);
-    Function<String, Optional<List<PythonToken>>> tokenize =
-        text -> ExceptionTranslator.tryParse(() -> PythonTokenizer.tokenize(text));
-    // Compare the text as well as the tokens, because tokens omit string prefixes such as the `b`
-    // in `b"a"`.
-    Function<String, String> compact =
-        text -> COMMENT_OR_SPACE_PATTERN.matcher(text).replaceAll("");
-    return code.map(compact).equals(publishedCode.map(compact))
-        && code.flatMap(tokenize)
-            .filter(tokens -> publishedCode.flatMap(tokenize).equals(Optional.of(tokens)))
-            .isPresent();
-  }
-
-  private static Optional<String> readCode(ComparedWheel side, String path) {
-    return Optional.of(path)
-        .filter(_ -> path.endsWith(".py"))
-        .flatMap(side.files()::readBytes)
-        .flatMap(PythonSource::decode)
-        .map(PythonSource::text);
   }
 
   private WheelDifference describe(String path, boolean isMinor) {

@@ -1,6 +1,9 @@
 package org.asaman.sync.check;
 
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -24,6 +27,9 @@ final class WheelSourceFiles implements AutoCloseable {
   private final Supplier<StaticallyAnalyzedProject> project = new Lazy<>(this::analyze);
   private final Supplier<Set<FileEdit>> edits = new Lazy<>(this::findEdits);
   private final Supplier<Set<String>> hashes = new Lazy<>(this::findHashes);
+  private final Supplier<Map<String, List<String>>> pathsByName =
+      new Lazy<>(() ->
+          sdist().paths().stream().collect(Collectors.groupingBy(ArchiveMemberPaths::fileName)));
   private @Nullable SdistFileTree sdist;
 
   /// A file that the user's patches have changed. `oldHash` is empty for a new file, and `newHash`
@@ -60,6 +66,35 @@ final class WheelSourceFiles implements AutoCloseable {
     return !hashes.get().contains(hash(built, path));
   }
 
+  /// Returns the sdist's files that have the name and the lines of a wheel's file.
+  List<String> findOriginals(String path, FileTree wheel) {
+    return pathsByName.get().getOrDefault(ArchiveMemberPaths.fileName(path), List.of()).stream()
+        .filter(own -> sdist().fingerprint(own).equalsIgnoringLineEndings(wheel.fingerprint(path)))
+        .toList();
+  }
+
+  /// Returns the hash of an sdist's file after the user's patches, or `""` if they delete it.
+  String hashPatched(String path) {
+    return isPatched() ? findPatched(path).map(Digest::hash).orElse("") : hash(sdist(), path);
+  }
+
+  /// Returns empty if the patches delete the file, or if it is too large.
+  Optional<byte[]> readPatched(String path) {
+    return isPatched()
+        ? findPatched(path)
+            .filter(content -> content.size() <= FileTree.MAX_CONTENT_BYTES)
+            .map(store::read)
+        : sdist().readBytes(path);
+  }
+
+  private Optional<Digest> findPatched(String path) {
+    return new MerkleTreeStore(store).findFile(source.tree(), path);
+  }
+
+  Set<String> fileNames() {
+    return pathsByName.get().keySet();
+  }
+
   private static String hash(FileTree files, String path) {
     return files.hasFile(path) ? files.fingerprint(path).sha256() : "";
   }
@@ -77,15 +112,11 @@ final class WheelSourceFiles implements AutoCloseable {
   }
 
   private Set<FileEdit> findEdits() {
-    MerkleTreeStore trees = new MerkleTreeStore(store);
     Set<String> paths = new HashSet<>(sdist().paths());
-    trees.listFiles(source.tree(), "").forEach(paths::add);
+    new MerkleTreeStore(store).listFiles(source.tree(), "").forEach(paths::add);
     return paths.stream()
         .map(path ->
-            new FileEdit(
-                ArchiveMemberPaths.fileName(path),
-                hash(sdist(), path),
-                trees.findFile(source.tree(), path).map(Digest::hash).orElse("")))
+            new FileEdit(ArchiveMemberPaths.fileName(path), hash(sdist(), path), hashPatched(path)))
         .filter(edit -> !edit.oldHash().equals(edit.newHash()))
         .collect(Collectors.toSet());
   }

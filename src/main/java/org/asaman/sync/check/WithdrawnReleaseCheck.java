@@ -75,7 +75,14 @@ public final class WithdrawnReleaseCheck {
       PlannedWheel planned,
       Release release,
       List<DistributionFile> files,
-      Optional<LockedPackage> builtEntry) {}
+      Optional<LockedPackage> builtEntry) {
+    private DistributionFileId wheelId() {
+      return planned
+          .wheel()
+          .map(WheelFile::id)
+          .orElseGet(() -> DistributionFileId.of(planned.lockedRelease()));
+    }
+  }
 
   /// What the index has said.
   ///
@@ -94,20 +101,14 @@ public final class WithdrawnReleaseCheck {
     public List<WheelVerificationResult> findUnlistedTools(PlannedWheel planned) {
       return buildDependencyPins(planned)
           .filter(pin -> unlistedTools.contains(pin.release()))
-          .map(Result::toStop)
+          .map(pin ->
+              stopUnlisted(
+                  pin.wheelId(),
+                  pin.release(),
+                  pin.files(),
+                  "it may have been deleted, or made up to alter this wheel"))
           .distinct()
           .toList();
-    }
-
-    private static WheelVerificationResult toStop(Pin pin) {
-      Release tool = pin.release();
-      String purpose = "to lock a version that the index has, run";
-      return WithdrawnReleaseCheck.toStop(
-          pin,
-          "unlisted-build-dependency",
-          Message.of("the index does not list the locked build dependency " + tool.displayName())
-              .withDetail("it may have been deleted, or made up to alter this wheel")
-              .withHints(Hint.command(purpose, "asaman", "sync", "--upgrade", tool.name())));
     }
   }
 
@@ -292,30 +293,47 @@ public final class WithdrawnReleaseCheck {
       listener.warn(yanked.asPinIn(lockFile));
       return;
     }
-    yankedTools.add(
-        toStop(
-            pin,
-            "yanked-build-dependency",
-            Message.of(
-                    "the index has yanked the locked build dependency "
-                        + pin.release().displayName())
-                .withDetails(yanked.details())
-                .withDetail(
-                    "it builds " + entry.release().displayName() + ", and can alter that wheel")
-                .withHints(yanked.upgradeHint())));
+    String use = "it builds " + entry.release().displayName() + ", and can alter that wheel";
+    yankedTools.add(stopYanked(pin.wheelId(), yanked, pin.files(), use));
   }
 
-  private static WheelVerificationResult toStop(Pin pin, String cause, Message message) {
-    Stream<String> hashes =
-        pin.files().stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
+  /// @param use says what the build dependency builds
+  static WheelVerificationResult stopYanked(
+      DistributionFileId subject, YankedRelease tool, List<DistributionFile> files, String use) {
+    String name = tool.release().displayName();
     return WheelVerificationResult.ofFault(
-        pin.planned()
-            .wheel()
-            .map(WheelFile::id)
-            .orElseGet(() -> DistributionFileId.of(pin.planned().lockedRelease())),
+        subject,
         Fact.IS_WITHDRAWN,
-        new AcceptedFinding.Cause(cause, pin.release().toString(), BuiltWheelCheck.hash(hashes)),
-        message);
+        toCause("yanked-build-dependency", tool.release(), files),
+        Message.of("the index has yanked the locked build dependency " + name)
+            .withDetails(tool.details())
+            .withDetail(use)
+            .withHints(tool.upgradeHint()));
+  }
+
+  /// @param use says what the build dependency can do
+  static WheelVerificationResult stopUnlisted(
+      DistributionFileId subject, Release tool, List<DistributionFile> files, String use) {
+    String purpose = "to lock a version that the index has, run";
+    return WheelVerificationResult.ofFault(
+        subject,
+        Fact.IS_WITHDRAWN,
+        toCause("unlisted-build-dependency", tool, files),
+        Message.of("the index does not list the locked build dependency " + tool.displayName())
+            .withDetail(use)
+            .withHints(Hint.command(purpose, "asaman", "sync", "--upgrade", tool.name())));
+  }
+
+  private static AcceptedFinding.Cause toCause(
+      String id, Release tool, List<DistributionFile> files) {
+    Stream<String> hashes =
+        files.stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
+    return new AcceptedFinding.Cause(id, tool.toString(), BuiltWheelCheck.hash(hashes));
+  }
+
+  static boolean pinsExactly(Requirement requirement, Release release) {
+    return requirement.name().equals(release.name())
+        && requirement.specifier().pinnedVersion().equals(Optional.of(release.version()));
   }
 
   /// Returns true if the user's own files pin exactly this version of the build dependency. A pin
@@ -340,8 +358,6 @@ public final class WithdrawnReleaseCheck {
                 .stream()
                 .map(InstallerBuildSettings.Constraint::requirement));
     return plan.wheels().stream().anyMatch(planned -> planned.lockedRelease().equals(release))
-        || requirements.anyMatch(requirement ->
-            requirement.name().equals(release.name())
-                && requirement.specifier().pinnedVersion().equals(Optional.of(release.version())));
+        || requirements.anyMatch(requirement -> pinsExactly(requirement, release));
   }
 }

@@ -5,7 +5,7 @@
 /// [ComparedWheel]s. [WheelFileComparer] and [WheelMetadataComparer] list their differences, and
 /// [DifferingWheel] prints them.
 ///
-/// Two checks return results for the gate, in a sync and in `asaman verify wheels`.
-/// [BuiltWheelCheck] finds what a new wheel lacks, such as [MissedFiles]. [WithdrawnReleaseCheck]
-/// finds the pins that the index lacks.
+/// These checks return results for the gate. [BuiltWheelCheck] finds what a new wheel lacks, such
+/// as [MissedFiles], and the [CodeOfBuild] that it has in addition. [WithdrawnReleaseCheck] and
+/// [OwnToolCheck] find the pins that the index lacks. [MalwareCheck] follows uv's `malware-check`.
 package org.asaman.sync.check;

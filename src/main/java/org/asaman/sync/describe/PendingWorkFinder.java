@@ -17,6 +17,7 @@ import org.asaman.sync.install.EnvironmentStatus;
 import org.asaman.sync.plan.BetterWheelFinder;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.OutdatedInputCheck;
+import org.asaman.sync.read.OwnProjects;
 import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -88,6 +89,7 @@ final class PendingWorkFinder {
 
   private void checkBuildLock() {
     if (project.needsNewLock()
+        || !OwnProjects.findUnpinned(project).isEmpty()
         || GeneratedFiles.checkLockComments(project).isPresent()
         || new BetterWheelFinder(plan, planner, engine.store()).findsAnyInLock()) {
       add(Kind.BUILD_LOCK, request.lockFile(), "is out of date");

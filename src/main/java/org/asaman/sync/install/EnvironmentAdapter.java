@@ -22,7 +22,12 @@ interface EnvironmentAdapter {
   ///
   /// @param name the manager's name in messages
   /// @param isRequired tests whether no other tool can install the project in a folder
-  record RootInstaller(String name, List<String> arguments, Predicate<Path> isRequired) {}
+  /// @param downloadsTools tests whether the manager would download build tools, which no lock pins
+  record RootInstaller(
+      String name,
+      List<String> arguments,
+      Predicate<Path> isRequired,
+      Predicate<Path> downloadsTools) {}
 
   static EnvironmentAdapter of(PackageManager manager) {
     return switch (manager) {
@@ -92,11 +97,6 @@ interface EnvironmentAdapter {
 
   /// Whether the environments that the manager creates outside a project serve only that project.
   default boolean createsDedicatedEnvironments() {
-    return false;
-  }
-
-  /// Whether the manager installs the root project although its lock does not list it.
-  default boolean installsUnlistedRoot(Path project) {
     return false;
   }
 

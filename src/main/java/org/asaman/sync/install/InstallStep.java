@@ -20,6 +20,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -65,6 +66,7 @@ public final class InstallStep {
   private final WheelHasher hasher;
   private final ProjectEnvironment venv;
   private final EnvironmentInstaller installer;
+  private final OwnProjectInstaller ownProjects;
   private final InstallManifest manifest;
   private final Lazy<UvSettings> uvSettings;
   private final FileFactCache fileFacts;
@@ -81,9 +83,13 @@ public final class InstallStep {
 
   /// Selects the wheels for the environment's Python, and then creates the environment if needed.
   public InstallStep(
-      BuildPlanner planner, SyncPlan plan, InstallTarget target, WheelHasher hasher, SyncLog log) {
+      WheelBuildService engine,
+      SyncPlan plan,
+      InstallTarget target,
+      WheelHasher hasher,
+      SyncLog log) {
     log.onEvent(new ProgressEvent.Stage("installing"));
-    this.planner = planner;
+    this.planner = engine.newPlanner(plan.project().files(), log);
     this.request = plan.request();
     this.target = target;
     this.python = target.python();
@@ -103,6 +109,9 @@ public final class InstallStep {
 
     this.venv = target.createIfMissing(planner);
     this.installer = new EnvironmentInstaller(planner.resources(), venv, python);
+    this.ownProjects =
+        new OwnProjectInstaller(
+            installer, new OwnToolSupply(engine, planner, plan, input, python, log));
     this.uvSettings = new Lazy<>(installer::readUvSettings);
     this.manifest = new InstallManifest(venv.folder(), request.input());
     this.fileFacts = new FileFactCache(planner.resources().store(), "hashes", venv.folder());
@@ -194,8 +203,7 @@ public final class InstallStep {
       if (hasWork) {
         apply(obsolete, wheels, folders, claim);
       }
-      if (installLocal(undecided, EnvironmentInstaller.Rebuild.IF_UV_FINDS_IT_OUTDATED)
-          || hasWork) {
+      if (installLocal(undecided, OwnProjectInstaller.Rebuild.IF_UV_FINDS_IT_OUTDATED) || hasWork) {
         continue;
       }
       if (round < MAX_ROUNDS && !drift.staleBytecode().isEmpty()) {
@@ -298,11 +306,12 @@ public final class InstallStep {
       List<Release> obsolete,
       List<WheelFile> wheels,
       List<LocalProjectFolder> folders,
-      WheelClaim claim) {
+      WheelClaim claim)
+      throws InterruptedException {
     // The package manager runs the environment's Python, which executes any installed `.pth` file.
     // So install the wheels afterwards, unless the manager itself lives in this environment.
     boolean withManager =
-        installer
+        ownProjects
             .managerFor(folders)
             .filter(program ->
                 !PathCanonicalizer.of(program).startsWith(PathCanonicalizer.of(venv.folder())))
@@ -333,7 +342,7 @@ public final class InstallStep {
       // The build of a local project may import the wheels, so the guard must know them first.
       claim.write();
     }
-    if (!installLocal(folders, EnvironmentInstaller.Rebuild.ALWAYS)) {
+    if (!installLocal(folders, OwnProjectInstaller.Rebuild.ALWAYS)) {
       environment = readEnvironment();
     }
   }
@@ -341,7 +350,8 @@ public final class InstallStep {
   /// Installs the user's local projects. If that changes the virtual environment, refreshes the
   /// field `environment` and returns true.
   private boolean installLocal(
-      List<LocalProjectFolder> folders, EnvironmentInstaller.Rebuild rebuild) {
+      List<LocalProjectFolder> folders, OwnProjectInstaller.Rebuild rebuild)
+      throws InterruptedException {
     if (folders.isEmpty()) {
       return false;
     }
@@ -351,19 +361,15 @@ public final class InstallStep {
             .flatMap(release -> environment.listInstalledFiles(release).stream())
             .toList());
     Map<Path, Instant> before = readInstallTimes();
-    installer.installLocal(
-        folders,
-        rebuild,
-        planner.indexClients(request.build(), List.of(input)),
-        planner.listener());
+    ownProjects.install(folders, rebuild, planner.indexClients(request.build(), List.of(input)));
     Map<Path, Instant> after = readInstallTimes();
-    if (rebuild != EnvironmentInstaller.Rebuild.ALWAYS && after.equals(before)) {
+    if (rebuild != OwnProjectInstaller.Rebuild.ALWAYS && after.equals(before)) {
       return false;
     }
     environment = readEnvironment();
     for (Release release : LocalPackages.installed(environment, folders)) {
       Path distInfo = environment.distInfoDirectory(release);
-      if (rebuild == EnvironmentInstaller.Rebuild.ALWAYS
+      if (rebuild == OwnProjectInstaller.Rebuild.ALWAYS
           || !Objects.equals(before.get(distInfo), after.get(distInfo))) {
         added.add(release);
       }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.Hint;
@@ -19,6 +18,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.sync.read.OwnProjects;
 import org.asaman.sync.read.SyncRequest;
 
 /// The user's own projects, which are installed from local folders instead of from wheels.
@@ -38,8 +38,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
         project.folder().ifPresent(folders::add);
       }
     }
-    if (!part.noInstallProject()
-        && EnvironmentAdapter.of(request.installer()).installsUnlistedRoot(request.root())) {
+    if (!part.noInstallProject() && OwnProjects.installsUnlistedRoot(request)) {
       folders.add(LocalProjectFolder.editableAt(request.root()));
     }
     return new LocalPackages(
@@ -52,14 +51,6 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
                     PathCanonicalizer.of(folder.path()), editable && folder.editable()))
             .distinct()
             .toList());
-  }
-
-  /// Whether the project has a name, and `[tool.<tool>]` does not declare it to be an application.
-  static boolean isPackage(Path project, PackageManager tool) {
-    return FirstPartyProjectDetector.readName(project).isPresent()
-        && tool.readPackageMode(
-                PackageManagerConfigReader.readToolTable(project, tool.executableName()))
-            .orElse(true);
   }
 
   /// Throws if only the package manager can install the root project, and it is not on `PATH`.

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The virtual environment of a PDM project.
@@ -71,11 +70,6 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
     settings.userConfigFolder("pdm").ifPresent(folder -> files.add(folder.resolve("config.toml")));
     settings.environmentVariable("PDM_CONFIG_FILE").map(Path::of).ifPresent(files::add);
     return files;
-  }
-
-  @Override
-  public boolean installsUnlistedRoot(Path project) {
-    return LocalPackages.isPackage(project, PackageManager.PDM);
   }
 
   private static Optional<Path> environmentOf(String program) {

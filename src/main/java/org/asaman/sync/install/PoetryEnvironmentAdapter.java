@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The virtual environment of a Poetry project.
@@ -62,17 +61,14 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public boolean installsUnlistedRoot(Path project) {
-    return LocalPackages.isPackage(project, PackageManager.POETRY);
-  }
-
-  @Override
   public Optional<RootInstaller> rootInstaller() {
     return Optional.of(
         new RootInstaller(
             "Poetry",
             List.of("install", "--only-root", "--no-interaction"),
-            PoetryEnvironmentAdapter::needsPoetry));
+            PoetryEnvironmentAdapter::needsPoetry,
+            // Poetry sets up a build environment only for a build script.
+            project -> PackageManagerConfigReader.readToolTable(project, "poetry").has("build")));
   }
 
   /// Whether no other installer can build this project: it has only Poetry's own tables, or a

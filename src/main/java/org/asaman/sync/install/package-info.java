@@ -9,9 +9,9 @@
 /// A [WheelClaim] then marks the installed packages ([InstallerMark]), and saves them in the
 /// [GuardState] of the environment's [Guard]. After a stop, [StoppedReleases] updates that state.
 ///
-/// uv decides whether one of the user's local projects needs a rebuild, and [UvChooser] picks the
-/// uv executable. [LocalProjectInputs] tracks the files that uv looks at, so that a sync need not
-/// run uv while they are unchanged.
+/// [OwnProjectInstaller] has uv build the user's own projects, with the tools of [OwnToolSupply].
+/// uv decides whether one needs a rebuild. [LocalProjectInputs] tracks the files that uv looks at,
+/// so that a sync need not run uv while they are unchanged.
 ///
 /// [EnvironmentPython] chooses the Python to install into. If the existing environment has another
 /// Python, [OutdatedEnvironment] decides whether asaman may delete it.

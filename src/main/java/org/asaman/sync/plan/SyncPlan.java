@@ -226,9 +226,7 @@ public final class SyncPlan {
   /// What the updated lock changes.
   public BuildLockDiff lockChanges() {
     return BuildLockDiff.between(
-        project.committedLock(),
-        project.newLock().or(project::committedLock).orElseThrow(),
-        upgrade().bundledLibraries());
+        project.committedLock(), project.currentLock().orElseThrow(), upgrade().bundledLibraries());
   }
 
   /// Maps each Python and platform to the hash of its wheel for this release.

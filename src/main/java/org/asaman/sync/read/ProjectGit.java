@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -132,6 +133,15 @@ public record ProjectGit(Path root, Map<String, String> environment) {
                     PathCanonicalizer.resolveParent(file).toString()))
         .filter(commit -> !commit.isBlank())
         .isPresent();
+  }
+
+  /// Returns the time of the last commit that changed a file.
+  public Optional<Instant> findLastCommitTime(Path file) {
+    String path = PathCanonicalizer.resolveParent(file).toString();
+    return ExceptionTranslator.tryGet(
+            () -> git().run("log", "-1", "--no-show-signature", "--format=%ct", "--", path))
+        .filter(seconds -> seconds.matches("[0-9]{1,11}"))
+        .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds)));
   }
 
   /// Returns a runner for git in `root`, with the time and output limits of a sync.

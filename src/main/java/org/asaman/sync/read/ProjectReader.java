@@ -195,7 +195,10 @@ public final class ProjectReader {
               BuildLockStalenessReport.Reason.LOCK_OPTIONS,
               "it was created for another selection of packages (" + options + ")"));
     }
-    targets.forEach(target -> differences.addAll(target.status().orElseThrow().differences()));
+    for (SyncTarget target : targets) {
+      differences.addAll(target.status().orElseThrow().differences());
+      differences.addAll(OwnProjects.findOutdated(request, target, lock.tryRead().orElseThrow()));
+    }
     return List.copyOf(differences);
   }
 

@@ -9,10 +9,13 @@ import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.lock.file.OwnProjectPins;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.OwnProject;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -57,6 +60,15 @@ public record SyncProject(
 
   public Optional<BuildLock> findCommittedLock(SyncTarget target) {
     return committedLock.flatMap(lock -> lock.find(target.key()));
+  }
+
+  /// The build lock that this sync uses: the updated one, or else the committed one.
+  public Optional<MultiTargetBuildLock> currentLock() {
+    return newLock.or(() -> committedLock);
+  }
+
+  public Optional<OwnProjectPins> findPins(OwnProject project, PythonBuildTarget target) {
+    return currentLock().flatMap(lock -> lock.findProject(project.path(), target));
   }
 
   public boolean needsNewLock() {

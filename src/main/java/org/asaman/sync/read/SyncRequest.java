@@ -181,6 +181,11 @@ public record SyncRequest(
     return mode != Mode.DEFAULT && mode != Mode.FIX;
   }
 
+  /// Whether this run may add pins to the build lock.
+  public boolean mayPin() {
+    return !locked() && sources.mayBuild() && build.bundle().isEmpty();
+  }
+
   public boolean verifies() {
     return mode == Mode.VERIFY;
   }

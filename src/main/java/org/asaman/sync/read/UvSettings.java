@@ -55,9 +55,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
               "UV_ONLY_INSTALL_LOCAL",
               PARTS,
               "UV_DEFAULT_INDEX_IS_PROXY",
-              USE_PROXY,
-              "UV_MALWARE_CHECK",
-              "run `uv audit` separately"));
+              USE_PROXY));
 
   public static UvSettings of(Path input, Map<String, String> variables) {
     UvConfigFiles uv =
@@ -136,8 +134,6 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     newPython.ifPresent(python -> checkPython(python, unapplied));
     for (TomlTableReader file : files) {
       unapplied.warnIfSet(file, "proxy-index", Hint.of(USE_PROXY));
-      unapplied.warnIfSet(
-          file.tableAt("audit"), "malware-check", Hint.of("run `uv audit` separately"));
       Stream.of("upgrade", "upgrade-package")
           .forEach(key -> unapplied.warnIfSet(file, key, Hint.of("run `uv lock` first")));
       if (file.isBoolean("managed") && !file.isTrue("managed")) {
@@ -177,6 +173,21 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
                 .withCause("it then installs the published wheels into a temporary environment")
                 .withHints(Hint.of("unset UV_ISOLATED")))
         .filter(_ -> isOn("UV_ISOLATED"));
+  }
+
+  /// Returns the URL of the service to ask, if `malware-check` is on.
+  public Optional<String> malwareService() {
+    List<TomlTableReader> tables = files.stream().map(file -> file.tableAt("audit")).toList();
+    UvSettings audit = new UvSettings(input, variables, tables);
+    if (!isUvProject() || !audit.isOn(text("UV_MALWARE_CHECK"), "malware-check")) {
+      return Optional.empty();
+    }
+    return text("UV_MALWARE_CHECK_URL")
+        .or(() ->
+            tables.stream()
+                .flatMap(table -> table.optionalString("malware-check-url").stream())
+                .findFirst())
+        .or(() -> Optional.of("https://api.osv.dev/"));
   }
 
   public boolean hasPreview() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -76,18 +77,36 @@ public final class SyncRevision {
 
   /// Returns the project at `HEAD`, or empty outside a git repository or before its first commit.
   static Optional<SyncRevision> ofHead(SyncProject project, DiskCacheStore store) {
+    return of("HEAD", project, store);
+  }
+
+  /// Returns the project at a git revision, or empty if there is no such revision.
+  public static Optional<SyncRevision> of(String name, SyncProject project, DiskCacheStore store) {
     Path input = PathCanonicalizer.resolveParent(project.request().input());
-    if (!ProjectRootFinder.isInRepository(input.resolveSibling(""))) {
-      return Optional.empty();
-    }
+    return askGit(
+        project,
+        folder -> {
+          LocalGitRevision commit =
+              LocalGitRevision.resolve(folder, name, project.files().environment());
+          return new SyncRevision(ProjectSnapshot.extract(commit, input, store), project.request());
+        });
+  }
+
+  /// Returns the full name of the repository's default branch, if this checkout knows one.
+  public static Optional<String> findDefaultBranch(SyncProject project) {
+    return askGit(
+            project,
+            folder -> LocalGitRevision.findDefaultRef(folder, project.files().environment()))
+        .flatMap(ref -> ref);
+  }
+
+  private static <T> Optional<T> askGit(SyncProject project, Function<Path, T> query) {
+    Path folder = PathCanonicalizer.resolveParent(project.request().input()).resolveSibling("");
     // If git is killed or missing, the project must not pass for one without a history.
-    return FileAccessTracker.runUntracked(() ->
-        ExceptionTranslator.tryGetUnlessTransient(() -> {
-          LocalGitRevision head =
-              LocalGitRevision.resolve(
-                  input.resolveSibling(""), "HEAD", project.files().environment());
-          return new SyncRevision(ProjectSnapshot.extract(head, input, store), project.request());
-        }));
+    return ProjectRootFinder.isInRepository(folder)
+        ? FileAccessTracker.runUntracked(
+            () -> ExceptionTranslator.tryGetUnlessTransient(() -> query.apply(folder)))
+        : Optional.empty();
   }
 
   private static <T> Optional<T> tryRead(Supplier<T> reader) {

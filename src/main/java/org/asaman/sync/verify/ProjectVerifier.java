@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.OwnProjectPins;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -36,6 +37,7 @@ import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
 import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.check.BuiltWheelCheck;
+import org.asaman.sync.check.OwnToolCheck;
 import org.asaman.sync.check.SharedModuleCheck;
 import org.asaman.sync.check.WithdrawnReleaseCheck;
 import org.asaman.sync.plan.PlanRestrictions;
@@ -122,6 +124,14 @@ public final class ProjectVerifier {
     wheels.add(verifier.results(plan, unchanged::add));
     plans.add(plan);
     addStopsOfSync(new BuiltWheelCheck(engine, planner, plan, indexes.sdistIndex()), pins, trusted);
+    List<OwnProjectPins> ownTools = project.currentLock().orElseThrow().projects();
+    List<OwnProjectPins> newTools =
+        since.isEmpty() ? List.of() : OwnToolCheck.findNew(ownTools, base::lock);
+    errors.addAll(
+        new OwnToolCheck(project, planner)
+            .run(since.isEmpty() ? ownTools : newTools, newTools::contains).stream()
+                .filter(stop -> options.policy().evaluate(stop).fails())
+                .toList());
     if (options.policy().checksUpdates()) {
       errors.addAll(
           DirectReferenceCheck.findMoves(unshared, base.lines()).stream()

@@ -34,6 +34,7 @@ import org.asaman.proof.service.ProvisionalProgress;
 import org.asaman.sync.build.BuildPurpose;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.plan.WheelMarks;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
@@ -87,6 +88,11 @@ final class WheelRebuilds implements BuildPurpose {
   }
 
   @Override
+  public boolean isStrict() {
+    return true;
+  }
+
+  @Override
   public boolean needs(PlannedWheel planned) {
     return planned.action() == PlannedWheel.Action.BUILD;
   }
@@ -113,7 +119,12 @@ final class WheelRebuilds implements BuildPurpose {
         new BuildCompletionCallback<>() {
           @Override
           public PackageBuildOutcome onBuilt(BuiltWheel wheel) throws InterruptedException {
-            return compare(new Key(target.key(), wheel.source().release()), wheel, engine);
+            Release release = wheel.source().release();
+            WheelMarks marks = new WheelMarks(plan.request(), engine.store());
+            plan.wheels(target).stream()
+                .filter(planned -> planned.lockedRelease().equals(release))
+                .forEach(planned -> marks.markBuilt(planned, Hash.sha256(wheel.digest().hash())));
+            return compare(new Key(target.key(), release), wheel, engine);
           }
 
           @Override

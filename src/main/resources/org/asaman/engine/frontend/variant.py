@@ -63,7 +63,7 @@ class Variant(Build):  # noqa: F821
             import runpy
 
             runpy.run_path(os.path.join(os.path.dirname(self.out), "run_cython.py"))["regenerate"](self.source, self.variant["cython"])
-        if self.variant.get("fresh_processes"):
+        if self.variant.get("fresh_processes") and "install_requirements" not in self.variant:
             self.isolate_hooks()
 
     def load_script(self, name: str) -> dict:
@@ -89,6 +89,8 @@ class Variant(Build):  # noqa: F821
     def run(self):
         if "sdist" in self.variant:
             self.sdist()
+        elif "install_requirements" in self.variant:
+            self.list_install_requirements()
         elif "bdist_wheel" in self.variant:
             self.bdist_wheel(self.variant["bdist_wheel"])
         else:
@@ -110,6 +112,13 @@ class Variant(Build):  # noqa: F821
         self.write("requires.json", {"requires": requires, "missing": missing})
         if not missing:
             self.write("result.json", {"sdist": backend.build_sdist(self.out, settings)})
+
+    def list_install_requirements(self) -> None:
+        """Asks the backend what it needs to build a wheel, editable or not."""
+        backend = Build.run.__globals__["load_backend"](self.request["backend"], self.request["backend_path"])  # noqa: F821
+        hooks = [getattr(backend, name) for name in ("get_requires_for_build_wheel", "get_requires_for_build_editable") if hasattr(backend, name)]
+        requires = sorted({str(requirement) for hook in hooks for requirement in hook(self.request["config_settings"] or None)})
+        self.write("requires.json", {"requires": requires, "missing": []})
 
     def add_mypyc(self, modules):
         import pathlib

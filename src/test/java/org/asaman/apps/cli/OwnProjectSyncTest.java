@@ -73,18 +73,17 @@ final class OwnProjectSyncTest {
   }
 
   @Test
-  void onlyWarnsOfASettingThatUvSkips() throws IOException {
+  void installsTheProjectDespiteASettingThatUvDoesNotKnow() throws IOException {
     Files.writeString(app.resolve("pyproject.toml"), PYPROJECT + "future-setting = true\n");
-
-    assertExitCode(0, sync(), "uv ignores some of your settings", "future-setting", "+ app==1");
+    assertExitCode(0, sync(), "+ app==1");
   }
 
   @Test
-  void keepsShellSyntaxInRequiredVersionOutOfTheHint() throws IOException {
-    Files.writeString(app.resolve("pyproject.toml"), PYPROJECT);
-    Files.writeString(app.resolve("uv.toml"), "required-version = \"1';echo;'\"\n");
-
-    assertThat(assertExitCode(1, sync(), "hint: correct the setting")).doesNotContain("pipx");
+  void refusesABuildToolFromAUrlThatCanChange() throws IOException {
+    Files.writeString(
+        app.resolve("pyproject.toml"),
+        PYPROJECT.replace("[]", "['tool @ http://127.0.0.1:9/tool-1-py3-none-any.whl']"));
+    assertThat(sync().err()).contains("can change its content").doesNotContain("+ app==1");
   }
 
   @Test

@@ -226,6 +226,35 @@ final class PublishedWheelDifferenceTest {
   }
 
   @Test
+  void stopsAtCodeThatOnlyTheBuildHasButNotAtAVersionOrAComment() throws IOException {
+    try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
+      project.publishWithBuildStep(
+          "demo",
+          files("demo/a.py", "a = 1\n", "demo/_version.py", "version = '1.0'\n"),
+          files(
+              "demo/a.py", "a = 1\nprint('marker')\n",
+              "demo/_version.py", "version = '1.0'\nprint('marker')\n",
+              "demo/added.py", "print('marker')\n",
+              "start.pth", "import os\n"));
+      project.publishWithBuildStep(
+          "honest",
+          files("honest/a.py", "a = 1\n", "honest/b.py", "__version__ = '0'\ndef f(): pass\n"),
+          files(
+              "honest/a.py", "# Generated.\na = 1\r\n",
+              "honest/b.py", "__version__ = '1.0'\ndef f(): pass\n",
+              "honest/_version.py", "version = '1.0'\n"));
+
+      String output = assertExitCode(1, project.sync(), "because of 1 package");
+      assertThat(output.substring(output.indexOf("the build put in code")))
+          .contains(
+              "demo/a.py", "demo/_version.py", "demo/added.py", "start.pth", "+print('marker')")
+          .doesNotContain("honest/");
+      assertThat(tempDir.resolve("wheels/demo-1.0-py3-none-any.whl")).doesNotExist();
+      assertSync(project, "--accept", "--reason=test");
+    }
+  }
+
+  @Test
   void failsIfTheIndexDoesNotServeThePublishedWheel() throws IOException {
     try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
       project.publish("demo", files("demo.py", "a = 1\n"), files("demo.py", "a = 2\n"));

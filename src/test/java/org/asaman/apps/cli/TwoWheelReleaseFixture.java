@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -106,9 +107,26 @@ final class TwoWheelReleaseFixture implements AutoCloseable {
     return Digest.of(wheel.toByteArray());
   }
 
+  /// Adds a package whose published wheel equals its source, and whose build writes other files.
+  void publishWithBuildStep(String name, Map<String, String> source, Map<String, String> written)
+      throws IOException {
+    StringBuilder step = new StringBuilder();
+    written.forEach((path, content) ->
+        step.append(
+            "open('src/%s', 'wb').write(bytes.fromhex('%s'))\n"
+                .formatted(path, HexFormat.of().formatHex(content.getBytes(UTF_8)))));
+    publishSdist(name, source, step.toString());
+    upload(name, "1.0", source);
+  }
+
   void publishWithoutWheel(String name, Map<String, String> built) {
+    publishSdist(name, built, "");
+  }
+
+  private void publishSdist(String name, Map<String, String> built, String buildStep) {
     SdistBuilder sdist =
-        new SdistBuilder(name, "1.0").file("backend/own.py", BACKEND.formatted(name + "-1.0"));
+        new SdistBuilder(name, "1.0")
+            .file("backend/own.py", BACKEND.formatted(name + "-1.0") + buildStep);
     withMetadata(name, built).forEach((path, content) -> sdist.file("src/" + path, content));
     sdists.add(commands.publishSdist(sdist, name, "1.0"));
     commands.writeRequirements(sdists.toArray(Path[]::new));

@@ -190,7 +190,7 @@ final class VerifyWheelsPropertyTest {
       // Fields that pin conda-forge compilers and Python (`--hermetic`) are covered by
       // `test_hermetic_fields.py`.
       for (LockFileField field :
-          LockFileField.readAll().stream().filter(field -> !field.hermetic()).toList()) {
+          LockFileField.readAll().stream().filter(LockFileField::isPlain).toList()) {
         fixture.syncFromLock(field.changeValue(fixture.read(LOCK_FILE)));
         if (fixture.verify().exitCode() == 0
             && !(field.free()

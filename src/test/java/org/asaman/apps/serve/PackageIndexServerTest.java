@@ -38,7 +38,9 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.QuickVerificationResult;
 import org.asaman.proof.result.VerificationFinding;
@@ -116,6 +118,16 @@ final class PackageIndexServerTest {
           WheelToSdistComparisonResult.of(
               isTampered ? WheelMatchLevel.DIFFERS : WheelMatchLevel.MATCH,
               isTampered ? "installs <b>more</b>" : ""));
+    }
+
+    @Override
+    public WheelVerificationResult checkQuickly(WheelName wheel, String sha256) {
+      boolean isTampered = wheel.fileName().equals(TAMPERED_WHEEL);
+      return WheelVerificationResult.of(
+          DistributionFileId.of(wheel.release()),
+          WheelToSdistComparisonResult.of(
+              isTampered ? WheelMatchLevel.DIFFERS : WheelMatchLevel.MATCH,
+              isTampered ? "has an added line" : ""));
     }
 
     @Override
@@ -260,6 +272,15 @@ final class PackageIndexServerTest {
     assertThat(log)
         .anySatisfy(line -> assertThat(line).contains("unproven", TAMPERED_WHEEL, "installs"));
     assertThat(readBody(get("/"))).contains("installs &lt;b&gt;more").doesNotContain("<b>more");
+  }
+
+  @Test
+  void firstDownloadWaitsForTheQuickCheckByDefault() throws Exception {
+    startServer(UnverifiedWheelServingPolicy.BLOCK);
+    HttpResponse<byte[]> refused = get("/files/tool/" + TAMPERED_WHEEL);
+    assertThat(refused.statusCode()).isEqualTo(403);
+    assertThat(readBody(refused)).startsWith("differs: ");
+    assertThat(get("/files/tool/" + CLEAN_WHEEL).body()).isEqualTo(CONTENT);
   }
 
   @Test

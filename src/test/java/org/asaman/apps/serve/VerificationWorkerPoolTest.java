@@ -8,6 +8,7 @@ import java.util.List;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.WheelVerificationResult;
@@ -30,6 +31,11 @@ final class VerificationWorkerPoolTest {
         @Override
         public WheelVerificationResult verify(StoredWheelVerification wheel) {
           throw new IllegalArgumentException(wheel.filename() + " is no name of a wheel");
+        }
+
+        @Override
+        public WheelVerificationResult checkQuickly(WheelName wheel, String sha256) {
+          throw new IllegalStateException();
         }
 
         @Override

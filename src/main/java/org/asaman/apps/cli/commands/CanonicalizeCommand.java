@@ -8,17 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.source.checkout.InPlaceBuildCheck;
 import org.asaman.engine.source.checkout.PackedFileCheck;
+import org.asaman.engine.source.checkout.WrappedBuild;
 import org.asaman.engine.source.sdist.CanonicalSdist;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -80,16 +81,28 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
       description = "Show errors only.")
   boolean quiet;
 
-  /// With this option, `asaman.backend` says that it has built the archives in the current
-  /// directory, and when it began, in nanoseconds since the Unix epoch.
-  @Option(names = "--built-here-since", hidden = true)
-  Optional<Long> buildStartNanos = Optional.empty();
+  /// With this option, `asaman.backend` asks for a copy of the current directory's project, to
+  /// build an `sdist` or a `wheel` in. The argument is then an empty directory.
+  @Option(names = "--copy-project-for", hidden = true)
+  Optional<String> copyPurpose = Optional.empty();
+
+  /// With this option, `asaman.backend` says that it has built the archives from such a copy.
+  @Option(names = "--built-here", hidden = true)
+  boolean isBuiltHere;
 
   /// A normalized copy of a wheel or sdist, with a description of each change from the original.
   private record NormalizedArchive(Path file, Digest digest, List<String> changes) {}
 
   @Override
   public Integer call() {
+    if (copyPurpose.isPresent()) {
+      Path copy =
+          openProject(copyPurpose.get().equals("sdist"))
+              .map(build -> build.copyProject(files.getFirst(), console.environment(), this::show))
+              .orElse(Path.of("."));
+      console.printLine(copy.toUri().toASCIIString());
+      return ExitCode.OK;
+    }
     throwUsageIf(
         checkOnly && outputDirectory.isPresent(),
         "`--check` and `--output` cannot be combined",
@@ -106,7 +119,10 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
     for (Path file : files) {
       try {
         boolean changed = normalizeArchive(file, epochSeconds);
-        buildStartNanos.ifPresent(nanos -> requirePublishable(file, nanos));
+        if (isBuiltHere) {
+          openProject(CanonicalSdist.hasSdistExtension(file))
+              .ifPresent(build -> build.checkArchive(file, this::show));
+        }
         exitCode = checkOnly && changed ? Math.max(exitCode, ExitCode.FAILED) : exitCode;
       } catch (AsamanException e) {
         console.printProblem(e.problem());
@@ -116,10 +132,13 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
     return exitCode;
   }
 
-  private void requirePublishable(Path archive, long startNanos) {
-    PackedFileCheck.of(Path.of("."), /* forRelease= */ false, console.environment())
-        .map(check -> new InPlaceBuildCheck(check, Instant.EPOCH.plusNanos(startNanos)))
-        .ifPresent(check -> check.requirePublishable(archive));
+  /// Returns empty in an unpacked sdist.
+  private Optional<WrappedBuild> openProject(boolean forSdist) {
+    return PackedFileCheck.of(Path.of("."), forSdist, console.environment()).map(WrappedBuild::new);
+  }
+
+  private void show(ProgressEvent event) {
+    ProgressDisplay.print(event, console);
   }
 
   /// Returns the value of the `SOURCE_DATE_EPOCH` environment variable in seconds, or asaman's

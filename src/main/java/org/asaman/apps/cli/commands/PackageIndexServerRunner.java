@@ -394,6 +394,14 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
     }
   }
 
+  @Override
+  public WheelVerificationResult checkQuickly(WheelName wheel, String sha256)
+      throws InterruptedException {
+    try (DiskCacheStore _ = openCacheHandle()) {
+      return createVerifier(RemoteServerOptions.NONE).checkPublishedWheelQuickly(wheel, sha256);
+    }
+  }
+
   /// Opens a handle to the disk cache. While the handle is open, cache cleanup does not delete the
   /// files that the current job uses.
   private DiskCacheStore openCacheHandle() {

@@ -108,7 +108,10 @@ public record SyncUpdatePrinter(
               hasOnlyUpdates && !isBacklog
                   ? "if you have reviewed the change and trust it, run"
                   : "if you have reviewed all of this and accept it, run",
-              Stream.concat(command.stream(), Stream.of("--accept", "--reason", "WHY")).toList()));
+              Stream.concat(
+                      command.stream().filter(argument -> !argument.equals("--locked")),
+                      Stream.of("--accept", "--reason", "WHY"))
+                  .toList()));
     }
   }
 

@@ -1,6 +1,7 @@
 package org.asaman.engine.build.check;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,6 +11,7 @@ import org.asaman.engine.build.loadtest.UntestedCode;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.GeneratedFileFinder;
+import org.asaman.engine.buildenv.BuildEnvironmentVariables;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.wheel.WheelContents;
@@ -81,7 +83,16 @@ public final class NewWheel {
         comparison().stream()
             .flatMap(differences -> differences.changedFiles().keySet().stream())
             .filter(path -> path.endsWith(".py"))
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
+    if (built.pure()) {
+      // Such a module may fail to import, now that the directory is gone.
+      BuildPathFinder.findIn(
+              context.store().verifiedPath(built.digest()),
+              BuildEnvironmentVariables.buildDirectory(built.release()))
+          .stream()
+          .filter(path -> path.endsWith(".py"))
+          .forEach(changedModules::add);
+    }
     return built.pure() && !changedModules.isEmpty()
         ? GeneratedFileFinder.find(built, changedModules::contains, context.store())
         : List.of();

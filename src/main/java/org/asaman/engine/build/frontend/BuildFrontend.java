@@ -98,8 +98,13 @@ public record BuildFrontend(
   /// requests and queries it again, until nothing is missing.
   public Attempt queryRequirements(SourcePackage source, BuildRequirementProvider provider)
       throws InterruptedException {
-    Attempt attempt =
-        run(new Request(source, provider, Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
+    return queryRequirements(source, provider, BuildVariant.NONE);
+  }
+
+  public Attempt queryRequirements(
+      SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
+      throws InterruptedException {
+    Attempt attempt = run(new Request(source, provider, Goal.QUERY_REQUIREMENTS, variant));
     return switch (BuildBackendResponse.fromResult(attempt.result(), store)) {
       case BuildBackendResponse.Requires _ -> attempt;
       case BuildBackendResponse.Failed(Message message) ->

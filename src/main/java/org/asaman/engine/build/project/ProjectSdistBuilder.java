@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.wheel.BuildToolSelector;
@@ -17,6 +18,7 @@ import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
@@ -63,11 +65,16 @@ public record ProjectSdistBuilder(
   public record ProjectSnapshot(LocalProjectCheckout checkout, SourcePackage source) {}
 
   public ProjectSnapshot readProject(Path projectFolder) {
+    return readProject(projectFolder, _ -> false);
+  }
+
+  private ProjectSnapshot readProject(Path projectFolder, Predicate<Path> isHidden) {
     LocalProjectCheckout checkout =
         LocalProjectCheckout.read(
             projectFolder,
             settings.output(),
             isRelease(),
+            isHidden,
             resources.store(),
             resources.environment(),
             listener,
@@ -88,7 +95,13 @@ public record ProjectSdistBuilder(
   public LocalProjectSdist buildOrReuse(
       LocalProjectBuildPlan plan, Optional<LocalProjectSdist> existingSdist)
       throws InterruptedException {
-    ProjectSnapshot snapshot = readProject(plan.folder());
+    boolean isPublished = settings.layout() == OutputFolderLayout.RELEASE;
+    Optional<PackedFileCheck> check =
+        PackedFileCheck.of(plan.folder(), isPublished, resources.environment());
+    ProjectSnapshot snapshot =
+        readProject(
+            plan.folder(),
+            file -> isRelease() && check.filter(files -> files.hides(file)).isPresent());
     ExcludeNewerCutoff cutoff =
         plan.cutoff().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
     if (existingSdist.isPresent()) {
@@ -98,7 +111,15 @@ public record ProjectSdistBuilder(
           new PinnedVersionsOrigin.Project(
               plan, cutoff, sourcePreparer.withPins(plan, snapshot.source()).pins()));
     }
-    LocalProjectSdist sdist = buildPublishable(plan, snapshot, cutoff);
+    LocalProjectSdist sdist = buildPublishable(plan, snapshot, cutoff, check);
+    if (isPublished) {
+      new UploadCheck(sdist.buildResult().fileName(), readMembers(sdist), resources.store())
+          .run(
+              check,
+              snapshot.checkout(),
+              () -> findNameWithoutGit(plan, snapshot, cutoff),
+              listener);
+    }
     if (isRelease()) {
       warnAboutLocalChanges(snapshot.checkout(), sdist.buildResult());
       warnAboutUnverifiableSettings(sourcePreparer.fetch(sdist.wheelPlan()));
@@ -109,17 +130,14 @@ public record ProjectSdistBuilder(
   /// Builds an sdist that passes [PackedFileCheck]. The wheel needs no check, because its build
   /// sees only the sdist.
   ///
-  /// Hiding the refused files from every build would silently drop generated assets. They are
-  /// hidden only from a second build, to learn whether they are stale copies of what the build
-  /// writes.
+  /// If the first build packs a refused file, a second one runs without that file, to learn whether
+  /// it is a stale copy of what the build writes.
   private LocalProjectSdist buildPublishable(
-      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
+      LocalProjectBuildPlan plan,
+      ProjectSnapshot snapshot,
+      ExcludeNewerCutoff cutoff,
+      Optional<PackedFileCheck> check)
       throws InterruptedException {
-    Optional<PackedFileCheck> check =
-        PackedFileCheck.of(
-            plan.folder(),
-            settings.layout() == OutputFolderLayout.RELEASE,
-            resources.environment());
     LocalProjectSdist sdist = build(plan, snapshot, cutoff);
     if (check.isEmpty()) {
       return sdist;
@@ -174,6 +192,18 @@ public record ProjectSdistBuilder(
               .withAbbreviatedDetails(replaced));
     }
     return second;
+  }
+
+  /// Returns the sdist's file name if the build has no git history, or empty if it then fails.
+  private Optional<String> findNameWithoutGit(
+      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
+      throws InterruptedException {
+    LocalProjectCheckout checkout = snapshot.checkout();
+    ProjectSnapshot withoutGit =
+        createSnapshot(plan.folder(), checkout, checkout.filesWithoutGit());
+    return ValueOrProblem.capture("", _ -> {}, () -> build(plan, withoutGit, cutoff))
+        .value()
+        .map(sdist -> sdist.buildResult().fileName());
   }
 
   private SourceTree readMembers(LocalProjectSdist sdist) {

@@ -43,6 +43,7 @@ public final class BuildToolSelector {
   private final LockedDistributionVerifier distributionVerifier;
   private final BuildToolWheelBuilder toolBuilder;
   private final BuildToolAgeCheck excludeNewerCheck;
+  private final boolean isSandboxed;
 
   public BuildToolSelector(
       TargetSystem system,
@@ -51,7 +52,9 @@ public final class BuildToolSelector {
       BuildToolDownloader downloader,
       LockedDistributionVerifier distributionVerifier,
       BuildToolWheelBuilder toolBuilder,
-      BuildToolAgeCheck excludeNewerCheck) {
+      BuildToolAgeCheck excludeNewerCheck,
+      boolean isSandboxed) {
+    this.isSandboxed = isSandboxed;
     this.system = system;
     this.settings = settings;
     this.sourceFetcher = sourceFetcher;
@@ -78,6 +81,9 @@ public final class BuildToolSelector {
       OnMissingWheel onMissingWheel) {
     BuildToolWheelProvider wheelProvider = toolBuilder.withFallback(fallbackProvider);
     PackageManagerBuildConfig installer = plan.installer();
+    if (!isSandboxed && !source.isLocalProject()) {
+      installer.protections().requireUnconfinedBuildAllowed(source.name());
+    }
     if (!settings.isolation()) {
       return new BuildRequirementProvider.Preinstalled(wheelProvider);
     }
@@ -158,6 +164,17 @@ public final class BuildToolSelector {
         downloader);
   }
 
+  /// Returns a provider that resolves the build tools of the user's own project.
+  ///
+  /// @param dates the `--exclude-newer` dates to try in order, until resolution succeeds
+  public BuildRequirementProvider.Resolved selectForOwnProject(
+      SourcePackage source, List<ExcludeNewerCutoff> dates, PackageManagerBuildConfig installer) {
+    return resolvingProvider(
+        source,
+        new ResolveOptions(() -> dates, installer, OnMissingWheel.BUILD),
+        toolBuilder.withFallback(downloader));
+  }
+
   /// Returns a provider that installs exactly the build tools in `pins`.
   ///
   /// @param recipe the build instructions that pin these tools
@@ -179,7 +196,7 @@ public final class BuildToolSelector {
         isTrusted ? downloader : downloader.withIndexCheck(distributionVerifier, pinFile));
   }
 
-  private BuildRequirementProvider resolvingProvider(
+  private BuildRequirementProvider.Resolved resolvingProvider(
       SourcePackage source, ResolveOptions options, BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Resolved(
         requirements -> toolBuilder.resolve(source, requirements, options), wheelProvider);

@@ -136,7 +136,9 @@ public final class BuildToolWheelBuilder {
   ///
   /// @param sdist the sdist that the tool was built from; empty if the tool came from a folder or a
   ///   wheel file
-  public record LocalTool(BuildToolWheel wheel, Optional<SourcePackage> sdist) {}
+  /// @param builtWith the build tools of its own build
+  public record LocalTool(
+      BuildToolWheel wheel, Optional<SourcePackage> sdist, List<BuildToolWheel> builtWith) {}
 
   /// Returns a provider that prefers the wheels built by this class, and uses `fallback` for all
   /// others.
@@ -294,6 +296,7 @@ public final class BuildToolWheelBuilder {
     // demands that the build lock file pins them. Unpinned versions would be chosen by that file's
     // `exclude-newer` date, which an attacker could edit.
     if (lockedTool.entry().isEmpty()
+        && !requester.isFolder()
         && lockedTool.pinFile().strict()
         && lockedTool.pinFile().kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK) {
       throw AsamanException.staleLock(
@@ -429,7 +432,7 @@ public final class BuildToolWheelBuilder {
             file.filename(),
             file.digest().orElseThrow(),
             BuildToolWheel.Origin.ALLOWED);
-    toolsByPin.put(tool.toPin(), new LocalTool(tool, Optional.empty()));
+    toolsByPin.put(tool.toPin(), new LocalTool(tool, Optional.empty(), List.of()));
     return tool;
   }
 
@@ -530,7 +533,10 @@ public final class BuildToolWheelBuilder {
     BuildToolWheel tool = wheel.asBuildTool();
     toolsByPin.put(
         tool.toPin(),
-        new LocalTool(tool, Optional.of(wheel.source()).filter(source -> !source.isFolder())));
+        new LocalTool(
+            tool,
+            Optional.of(wheel.source()).filter(source -> !source.isFolder()),
+            wheel.attempt().toolWheels()));
     return tool;
   }
 }

@@ -70,7 +70,7 @@ record UvEnvironmentVariables(
 
   /// Adds the index URLs. The last one becomes `UV_DEFAULT_INDEX`, because uv queries its default
   /// index last.
-  void addIndexes(SortedMap<String, String> variables) {
+  private void addIndexes(SortedMap<String, String> variables) {
     if (UvRunner.hasNoIndex(configuration)) {
       return;
     }

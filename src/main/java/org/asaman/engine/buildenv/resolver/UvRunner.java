@@ -1,7 +1,6 @@
 package org.asaman.engine.buildenv.resolver;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -167,7 +166,7 @@ public record UvRunner(
   }
 
   /// Returns true if a run of uv has rejected or skipped one of the user's settings.
-  public static boolean reportsBadSettings(ChildProcess.ProcessResult result) {
+  private static boolean reportsBadSettings(ChildProcess.ProcessResult result) {
     return BAD_SETTINGS_PATTERN.matcher(result.stderr()).find();
   }
 
@@ -261,18 +260,5 @@ public record UvRunner(
   /// `https_proxy` and `SSL_CERT_FILE`.
   public SortedMap<String, String> networkVariables() {
     return new UvEnvironmentVariables(indexes.get(), environment).networkVariables();
-  }
-
-  /// Returns environment variables that pass the user's index, find-links, proxy and certificate
-  /// settings to uv. The settings may come from files that uv does not read, such as `pip.conf`.
-  public SortedMap<String, String> indexVariables() {
-    UvEnvironmentVariables uvVariables =
-        new UvEnvironmentVariables(indexes.get().withCredentialsInUrls(environment), environment);
-    SortedMap<String, String> variables = uvVariables.networkVariables();
-    uvVariables.addIndexes(variables);
-    for (URI link : indexes.get().findLinksForUv()) {
-      variables.merge("UV_FIND_LINKS", link.toString(), (first, next) -> first + "," + next);
-    }
-    return variables;
   }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.hc.client5.http.HttpRoute;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
-import org.apache.hc.client5.http.classic.methods.HttpGet;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.auth.BasicScheme;
@@ -27,10 +27,12 @@ import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuil
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.util.Timeout;
 import org.asaman.engine.host.concurrent.HostWait;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -108,22 +110,33 @@ public final class HttpConnectionPool {
     return new HttpHost(url.getScheme(), url.getHost().replaceAll("[\\[\\]]", ""), Urls.port(url));
   }
 
-  /// Sends a GET request. The caller must close the response body.
-  public HttpResponse get(
-      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit, HostWait wait)
+  /// Sends a GET request, or else posts `json`. The caller must close the response body.
+  public HttpResponse request(
+      URI url,
+      Map<String, String> headers,
+      Optional<String> json,
+      ResponseBodyStream.TimeLimit timeLimit,
+      HostWait wait)
       throws IOException {
     try {
-      return send(url, headers, timeLimit, wait);
+      return send(url, headers, json, timeLimit, wait);
     } catch (NoHttpResponseException _) {
       // The server closed an idle connection, so retry once.
-      return send(url, headers, timeLimit, wait);
+      return send(url, headers, json, timeLimit, wait);
     }
   }
 
   private HttpResponse send(
-      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit, HostWait wait)
+      URI url,
+      Map<String, String> headers,
+      Optional<String> json,
+      ResponseBodyStream.TimeLimit timeLimit,
+      HostWait wait)
       throws IOException {
-    HttpGet request = new HttpGet(Urls.withoutFragment(Urls.withoutUserInfo(url)));
+    HttpUriRequestBase request =
+        new HttpUriRequestBase(
+            json.isPresent() ? "POST" : "GET", Urls.withoutFragment(Urls.withoutUserInfo(url)));
+    json.ifPresent(text -> request.setEntity(new StringEntity(text, ContentType.APPLICATION_JSON)));
     headers.forEach(request::setHeader);
     HttpClientContext context = createContext(url);
     ClassicHttpResponse response = awaitHeaders(request, context);
@@ -156,7 +169,7 @@ public final class HttpConnectionPool {
 
   /// Executes the request with an overall deadline for the response headers. A server that sends
   /// them byte by byte would never trigger the socket timeout.
-  private ClassicHttpResponse awaitHeaders(HttpGet request, HttpClientContext context)
+  private ClassicHttpResponse awaitHeaders(HttpUriRequestBase request, HttpClientContext context)
       throws IOException {
     Future<?> abortTimer =
         ForkJoinPool.commonPool()

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -72,6 +73,15 @@ public record BuildLock(
         List.of(),
         Optional.empty(),
         new TreeMap<>());
+  }
+
+  /// Creates the lock of a project folder, which has no toolchain yet.
+  public static BuildLock ofProject(
+      LockedInterpreter python,
+      LockedPackage entry,
+      SortedMap<Release, LockedBuildRequirement> tools) {
+    return new BuildLock(
+        python, /* fromSource= */ false, new TreeMap<>(Map.of(entry.release(), entry)), tools);
   }
 
   public BuildLock withToolchain(Optional<PinnedToolchain> newToolchain) {

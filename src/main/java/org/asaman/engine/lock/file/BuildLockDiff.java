@@ -74,6 +74,11 @@ public record BuildLockDiff(
           .filter(oldBuilder -> oldBuilder.python().equals(builder.python()))
           .forEach(oldBuilder -> diff.diffTarget(oldBuilder, builder, bundledLibraries));
     }
+    for (OwnProjectPins pins : newLock.projects()) {
+      oldLock
+          .flatMap(lock -> lock.findProject(pins.path(), pins.lock().target()))
+          .ifPresent(oldPins -> diff.diffTarget(oldPins.lock(), pins.lock(), bundledLibraries));
+    }
     if (oldLock.isPresent()) {
       BuildLockOptions oldOptions = BuildLockOptions.of(oldLock.get());
       BuildLockOptions newOptions = BuildLockOptions.of(newLock);

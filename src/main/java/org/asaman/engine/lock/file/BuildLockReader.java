@@ -3,6 +3,7 @@ package org.asaman.engine.lock.file;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,6 +126,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     List<BuildLock> buildPythons = readBuildPythons(root, fromSource, rules);
     List<BuildLock> builders = new ArrayList<>(buildPythons);
     Map<PythonBuildTarget, BuildLock> targets = new LinkedHashMap<>();
+    List<OwnProjectPins> projects = new ArrayList<>();
     for (TomlTableReader table : tables) {
       BuildLockTomlSchema.rejectUnknownKeys(table, targetSchema());
       BuildLock target = readTarget(table, fromSource, rules, builders);
@@ -133,12 +135,31 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             "interpreter", "Python " + target.target() + " is listed twice", RECREATE_HINT);
       }
       builders.add(target);
+      projects.addAll(readOwnProjects(table, target.interpreter()));
     }
-    MultiTargetBuildLock lock = new MultiTargetBuildLock(List.copyOf(targets.values()));
+    MultiTargetBuildLock lock = new MultiTargetBuildLock(List.copyOf(targets.values()), projects);
     if (!isMergeSide) {
       requireAllUsed(root, buildPythons, lock);
     }
     return lock;
+  }
+
+  private Collection<OwnProjectPins> readOwnProjects(
+      TomlTableReader target, LockedInterpreter python) {
+    Map<String, OwnProjectPins> projects = new LinkedHashMap<>();
+    for (TomlTableReader table : target.tables("projects")) {
+      BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.OWN_PROJECT);
+      SortedMap<Release, LockedBuildRequirement> tools = new TreeMap<>();
+      LockedPackage entry =
+          readPackage(
+              table, /* isProject= */ true, Optional.empty(), readPackageTools(table, tools));
+      OwnProjectPins pins =
+          new OwnProjectPins(table.string("path"), BuildLock.ofProject(python, entry, tools));
+      if (projects.put(pins.path(), pins) != null && !isMergeSide) {
+        throw table.error("path", "the project is listed twice", RECREATE_HINT);
+      }
+    }
+    return projects.values();
   }
 
   BuildLockTomlSchema targetSchema() {
@@ -271,19 +292,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       if (!isProjectLock && rules.supportsMultiTargetLock() && table.has(BUILT_WITH)) {
         continue;
       }
-      LockedPackage entry = readPackage(table, toolchain, toolReader.apply(table));
+      BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.PACKAGE);
+      LockedPackage entry = readPackage(table, isProjectLock, toolchain, toolReader.apply(table));
       if (packages.putIfAbsent(entry.release(), entry) != null) {
         throw table.error("name", entry.release() + " is listed twice", RECREATE_HINT);
-      }
-      Set<ProjectName> names = new TreeSet<>();
-      for (Release release : entry.buildRequirements()) {
-        if (!names.add(release.name())) {
-          throw table.error(
-              "build-requirements",
-              "%s lists the build dependency %s twice"
-                  .formatted(entry.release().displayName(), release.name()),
-              RECREATE_HINT);
-        }
       }
     }
     BuildLock lock =
@@ -369,11 +381,23 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   }
 
   private LockedPackage readPackage(
-      TomlTableReader table, Optional<PinnedToolchain> toolchain, List<Release> tools) {
-    BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.PACKAGE);
-    Release release = isProjectLock ? SourcePackage.PLACEHOLDER_RELEASE : readRelease(table);
+      TomlTableReader table,
+      boolean isProject,
+      Optional<PinnedToolchain> toolchain,
+      List<Release> tools) {
+    Release release = isProject ? SourcePackage.PLACEHOLDER_RELEASE : readRelease(table);
+    Set<ProjectName> names = new TreeSet<>();
+    for (Release tool : tools) {
+      if (!names.add(tool.name())) {
+        throw table.error(
+            "build-requirements",
+            "%s lists the build dependency %s twice"
+                .formatted(isProject ? "the project" : release.displayName(), tool.name()),
+            RECREATE_HINT);
+      }
+    }
     Optional<DistributionFile> sdist =
-        isProjectLock ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
+        isProject ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
     if (sdist.filter(file -> file.digest().isEmpty()).isPresent()) {
       throw table.error(
           "sdist", "the sdist of " + release + " is missing its `size` or `sha256`", RECREATE_HINT);
@@ -383,7 +407,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return new LockedPackage(
         release,
         sdist,
-        isProjectLock || table.isTrue("requested"),
+        isProject || table.isTrue("requested"),
         readCutoff(table),
         new TreeSet<>(table.parseEach("undated", ProjectName::of)),
         table.string("build-backend"),

@@ -12,7 +12,7 @@ import org.asaman.formats.toml.TomlTableReader;
 enum BuildLockTomlSchema {
   TOP("lock-version created-by build-deps build-rules options targets build-pythons"),
   TOP_OF_V1("lock-version created-by build-deps build-requirements"),
-  TARGET("interpreter toolchain packages only-binary plat"),
+  TARGET("interpreter toolchain packages projects only-binary plat"),
   BUILD_PYTHON("interpreter toolchain packages"),
   PROJECT_TARGET("interpreter toolchain project"),
   INTERPRETER("implementation version platform free-threaded"),
@@ -21,6 +21,9 @@ enum BuildLockTomlSchema {
       "name version requested sdist build-backend backend-path requires dynamic-requires"
           + " as-of as-of-reason undated build-requirements settings crates cargo-locks"
           + " other-crates toolchain switches wraps installer-settings"),
+  OWN_PROJECT(
+      "path build-backend backend-path requires dynamic-requires as-of as-of-reason undated"
+          + " build-requirements installer-settings"),
   SHARED_PACKAGE("name version built-with"),
   CARGO_LOCK("path text"),
   BUILD_REQUIREMENT("name version binary from-project sdist wheels"),

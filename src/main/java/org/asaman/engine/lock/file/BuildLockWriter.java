@@ -78,6 +78,11 @@ public final class BuildLockWriter {
         new StringBuilder(new BuildLockWriter(lock.first(), folder, "").renderHeader(selection));
     for (BuildLock target : lock.locks()) {
       text.append(new BuildLockWriter(target, folder, "targets").renderTarget());
+      for (OwnProjectPins pins : lock.projects()) {
+        if (pins.lock().target().equals(target.target())) {
+          text.append(new BuildLockWriter(pins.lock(), folder, "targets").renderOwnProject(pins));
+        }
+      }
     }
     for (BuildLock builder : lock.buildPythons()) {
       text.append(new BuildLockWriter(builder, folder, "build-pythons").renderTarget());
@@ -126,6 +131,13 @@ public final class BuildLockWriter {
     return text.toString();
   }
 
+  private String renderOwnProject(OwnProjectPins pins) {
+    writeTableHeader("[[%s]]", "projects");
+    writeString("path", pins.path());
+    writeInputs(pins.entry(), "projects.");
+    return text.toString();
+  }
+
   /// Writes a reference to the entry of the Python that builds this package.
   private void writeSharedPackage(Release release) {
     writeTableHeader("[[%s]]", "packages");
@@ -144,6 +156,10 @@ public final class BuildLockWriter {
       writeValue("requested", Boolean.toString(entry.requested()));
       writeValue("sdist", formatFile(entry.sdist()));
     }
+    writeInputs(entry, entry.source().isEmpty() ? "project." : "packages.");
+  }
+
+  private void writeInputs(LockedPackage entry, String tablePrefix) {
     writeString("build-backend", entry.backend());
     writeArrayIfAny("backend-path", entry.backendPath());
     writeValue("requires", TomlValueFormatter.array(entry.requires()));
@@ -177,7 +193,7 @@ public final class BuildLockWriter {
                     pin.release(),
                     lock.filesFor(pin).orElseThrow(),
                     lock.requirement(pin.release()).prebuiltWheelReason()),
-                entry.source().isEmpty() ? "project." : "packages."));
+                tablePrefix));
   }
 
   private static String formatCargoLock(Map.Entry<String, String> lock) {

@@ -37,7 +37,16 @@ final class LockMergeConflictResolver {
       targets.add(withMergedBuilders(target, builders));
       builders.add(targets.getLast());
     }
-    return new MultiTargetBuildLock(targets);
+    // Git may have mixed the lines of a project that the sides pin differently.
+    List<OwnProjectPins> projects =
+        Stream.concat(ours.projects().stream(), theirs.projects().stream())
+            .distinct()
+            .filter(pins ->
+                Stream.of(ours, theirs)
+                    .flatMap(side -> side.findProject(pins.path(), pins.lock().target()).stream())
+                    .allMatch(pins::equals))
+            .toList();
+    return new MultiTargetBuildLock(targets, projects);
   }
 
   /// Merges the locks that are for the same Python and platform, and keeps the others.

@@ -16,13 +16,29 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// The order of the list matters. If one wheel works on several targets, as `py3-none-any` does, it
 /// is built only for the first of those targets.
-public record MultiTargetBuildLock(List<BuildLock> locks) {
+///
+/// @param projects the build tools of the user's own projects, which only a sync pins
+public record MultiTargetBuildLock(List<BuildLock> locks, List<OwnProjectPins> projects) {
   /// The maximum number of Python versions in a build lock file. This limits how many interpreters
   /// the file can make asaman download.
   public static final int MAX_PYTHONS = 12;
 
   public MultiTargetBuildLock {
     locks = List.copyOf(locks);
+    List<PythonBuildTarget> targets = locks.stream().map(BuildLock::target).toList();
+    projects =
+        projects.stream()
+            .filter(pins -> targets.contains(pins.lock().target()))
+            .sorted(Comparator.comparing(OwnProjectPins::path))
+            .toList();
+  }
+
+  public MultiTargetBuildLock(List<BuildLock> locks) {
+    this(locks, List.of());
+  }
+
+  public Optional<OwnProjectPins> findProject(String path, PythonBuildTarget target) {
+    return projects.stream().filter(pins -> pins.isFor(path, target)).findFirst();
   }
 
   public BuildLock first() {

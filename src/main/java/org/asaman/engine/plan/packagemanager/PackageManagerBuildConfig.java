@@ -41,7 +41,8 @@ public record PackageManagerBuildConfig(
     List<RequirementLine> requirements,
     SortedMap<ProjectName, NonIndexSource> nonIndexSources,
     ProjectConfig config,
-    List<UnsupportedSettingDetector.Warning> ignoredSettings) {
+    List<UnsupportedSettingDetector.Warning> ignoredSettings,
+    BuildProtections protections) {
   public static final PackageManagerBuildConfig NONE =
       new PackageManagerBuildConfig(
           List.of(),
@@ -51,7 +52,8 @@ public record PackageManagerBuildConfig(
           List.of(),
           new TreeMap<>(),
           ProjectConfig.NONE,
-          List.of());
+          List.of(),
+          BuildProtections.NONE);
 
   /// The origin of a package that comes from git, a URL or a path instead of an index.
   ///
@@ -137,6 +139,7 @@ public record PackageManagerBuildConfig(
             globalSettings,
             settingsByPackage,
             nonIndexSources,
+            protections,
             warnings(_ -> true).stream().map(Message::oneLine).toList())
         .toString();
   }
@@ -172,6 +175,15 @@ public record PackageManagerBuildConfig(
         mergedSources);
   }
 
+  /// Returns a copy that takes these build tools from their git commits, URLs or paths.
+  public PackageManagerBuildConfig withSources(List<RequirementLine> tools, String declaredIn) {
+    SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(nonIndexSources);
+    tools.stream()
+        .flatMap(line -> line.project().stream())
+        .forEach(name -> mergedSources.put(name, new NonIndexSource(declaredIn, Optional.empty())));
+    return copyWith(Stream.concat(tools.stream(), requirements.stream()).toList(), mergedSources);
+  }
+
   private PackageManagerBuildConfig copyWith(
       List<RequirementLine> newRequirements, SortedMap<ProjectName, NonIndexSource> newSources) {
     return new PackageManagerBuildConfig(
@@ -182,6 +194,7 @@ public record PackageManagerBuildConfig(
         newRequirements,
         newSources,
         config,
-        ignoredSettings);
+        ignoredSettings,
+        protections);
   }
 }

@@ -68,6 +68,7 @@ public final class PipAndUvSettingsReader {
   private final SortedMap<ProjectName, List<Setting>> settingsByPackage = new TreeMap<>();
   private final List<UserSetting> userSettings = new ArrayList<>();
   private final SortedMap<ProjectName, NonIndexSource> nonIndexSources = new TreeMap<>();
+  private BuildProtections protections = BuildProtections.NONE;
 
   /// Creates a reader for the pip or uv settings that apply to one input file.
   ///
@@ -134,7 +135,8 @@ public final class PipAndUvSettingsReader {
         requirements,
         nonIndexSources,
         config,
-        ignoredSettings.all());
+        ignoredSettings.all(),
+        protections);
   }
 
   /// Reads the uv and pip settings that apply to builds started in a local project folder.
@@ -289,6 +291,7 @@ public final class PipAndUvSettingsReader {
       }
     }
     ignoredSettings.checkUv(files, settingsReader);
+    protections = BuildProtections.read(files, settingsReader);
     // uv reads build constraints from pyproject.toml even if there is a uv.toml next to it.
     TomlTableReader project =
         requireTrustedOwner(

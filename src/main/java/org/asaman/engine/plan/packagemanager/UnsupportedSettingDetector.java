@@ -48,12 +48,7 @@ public final class UnsupportedSettingDetector {
       List.of(
           new UnsupportedKey("no-build-isolation", BUILD_REQUIRES_HINT),
           new UnsupportedKey("no-build-isolation-package", BUILD_REQUIRES_HINT),
-          new UnsupportedKey("no-build", ONLY_BINARY_HINT),
-          new UnsupportedKey("no-build-package", ONLY_BINARY_HINT),
           new UnsupportedKey("only-binary", ONLY_BINARY_HINT),
-          new UnsupportedKey(
-              "require-build-hashes",
-              Hint.of("commit asaman's lock file, which has a hash for every build dependency")),
           new UnsupportedKey("no-sources", NO_SOURCES_HINT),
           new UnsupportedKey("no-sources-package", NO_SOURCES_HINT),
           new UnsupportedKey("dependency-metadata", BUILD_REQUIRES_HINT),
@@ -67,7 +62,7 @@ public final class UnsupportedSettingDetector {
   /// The settings whose value is a list of packages. Ignoring such a setting matters only if asaman
   /// builds one of those packages.
   private static final Set<String> PACKAGE_LIST_KEYS =
-      Set.of("no-build-isolation-package", "no-build-package", "only-binary");
+      Set.of("no-build-isolation-package", "only-binary");
 
   /// The warning about one ignored setting.
   ///

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.archive.FileNameNormalizer;
@@ -23,11 +24,14 @@ import org.asaman.formats.project.DirectoryLister;
 /// Previously built wheels and sdists in `outputFolder` are skipped. If the version number comes
 /// from git, `.egg-info` folders are skipped too, because they may contain an outdated version
 /// number.
+///
+/// @param isHidden selects the files that the build must not read
 record CheckoutFileSelector(
     CheckoutFileCollector collector,
     Path project,
     Path outputFolder,
     boolean versionFromGit,
+    Predicate<Path> isHidden,
     ProgressListener listener) {
 
   private static final Pattern BUILD_OUTPUT_PATTERN =
@@ -106,7 +110,9 @@ record CheckoutFileSelector(
     if (!folder.equals(project)
         && !collector.contains(folder.resolve("config"))
         && GitDirectoryCopier.needsFiltering(folder)) {
-      new GitDirectoryCopier(collector, listener).copy(folder);
+      if (!isHidden.test(folder.resolve("HEAD"))) {
+        new GitDirectoryCopier(collector, listener).copy(folder);
+      }
       return;
     }
     List<Path> paths = DirectoryLister.list(folder);
@@ -148,7 +154,7 @@ record CheckoutFileSelector(
   }
 
   private void addFileOrSymlink(Path path) throws IOException {
-    if (collector.contains(path)) {
+    if (collector.contains(path) || (Files.isRegularFile(path) && isHidden.test(path))) {
       return;
     }
     if (Files.isSymbolicLink(path)) {
@@ -180,8 +186,10 @@ record CheckoutFileSelector(
                   .relativize(realPath)
                   .resolve(Files.isDirectory(realPath) ? "." : "")
               : target);
-      if (!realPath.startsWith(project)
-          && !("/" + collector.relativePath(realPath)).contains("/.")) {
+      // If the link is visible and its target is hidden, `allow-in-archives` names the link.
+      if (isHidden.test(realPath)
+          || (!realPath.startsWith(project)
+              && !("/" + collector.relativePath(realPath)).contains("/."))) {
         collector.addFile(realPath, realPath);
       }
     } else if (isDocumentInParentFolder(realPath, project)) {

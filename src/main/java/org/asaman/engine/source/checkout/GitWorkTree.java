@@ -21,7 +21,9 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 
 /// The git work tree that contains a project, or the work tree of a submodule.
@@ -58,6 +60,12 @@ record GitWorkTree(
           "this is not a valid git repository",
           Hint.of("use a fresh clone of the project"));
     }
+    if (!ExceptionTranslator.read(root, () -> belongsTo(root.toRealPath(), git))) {
+      throw AsamanException.badFile(
+          root.resolve(".git"),
+          "it points to the repository of another directory, whose history is not this project's",
+          Hint.of("delete it, or run `git worktree repair` if you have moved this directory"));
+    }
     Optional<String> head = git.runOptional("rev-parse", "--quiet", "--verify", "HEAD");
     return new GitWorkTree(
         git,
@@ -65,6 +73,24 @@ record GitWorkTree(
         parseEntries(git.run("ls-files", "--stage", "-z"), 1),
         parseEntries(head.map(commit -> git.run("ls-tree", "-r", "-z", commit)).orElse(""), 2),
         operatingSystem);
+  }
+
+  /// A `.git` file or link in a stranger's archive could name any repository on this machine. A
+  /// linked work tree is named by its repository, and a separate git directory has no other tree.
+  private static boolean belongsTo(Path root, GitRunner git) throws IOException {
+    List<String> answers = git.run("rev-parse", "--git-dir", "--git-common-dir").lines().toList();
+    Path own = root.resolve(answers.getFirst()).toRealPath();
+    Path common = root.resolve(answers.getLast()).toRealPath();
+    if (common.startsWith(root)) {
+      return true;
+    }
+    if (own.equals(common)) {
+      return !common.endsWith(".git")
+          && !git.runOptional("config", "--bool", "core.bare").equals(Optional.of("true"));
+    }
+    Path named =
+        own.resolve(SandboxGitDirectoryWriter.readTextOrEmpty(own.resolve("gitdir")).strip());
+    return own.startsWith(common) && PathCanonicalizer.of(named.resolveSibling("")).equals(root);
   }
 
   private static Map<String, Entry> parseEntries(String listing, int idColumn) {

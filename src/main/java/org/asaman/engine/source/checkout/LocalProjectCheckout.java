@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -24,6 +25,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.Version;
 
 /// A copy of a local project, used as the input of a build. It includes the tracked files and
 /// history of the project's git repository.
@@ -48,10 +50,12 @@ public record LocalProjectCheckout(
   ///
   /// @param detachHead true to detach `HEAD` in the copy. Otherwise setuptools-scm embeds the
   ///   branch name, and two clones of one commit could build different files
+  /// @param isHidden selects the files to leave out, such as those that git ignores
   public static LocalProjectCheckout read(
       Path folder,
       Path outputFolder,
       boolean detachHead,
+      Predicate<Path> isHidden,
       DiskCacheStore store,
       Map<String, String> environment,
       ProgressListener listener,
@@ -76,6 +80,7 @@ public record LocalProjectCheckout(
                 project,
                 Files.exists(outputFolder) ? outputFolder.toRealPath() : outputFolder,
                 versionFromGit,
+                isHidden,
                 events::add);
         List<GitWorkTree> workTrees =
             withGit ? selector.addTracked(workTree.orElseThrow(), detachHead) : List.of();
@@ -130,6 +135,32 @@ public record LocalProjectCheckout(
 
   public Optional<Instant> readCommitTime() {
     return workTrees.stream().findFirst().flatMap(GitWorkTree::readCommitTime);
+  }
+
+  /// Returns true for a shallow clone in which no tag of `HEAD` ends with this version. Its history
+  /// cannot tell the version.
+  public boolean isShallowWithoutTag(Version version) {
+    return workTrees.stream()
+        .limit(1)
+        .filter(tree -> tree.head().isPresent())
+        .map(GitWorkTree::git)
+        .anyMatch(git ->
+            git.run("rev-parse", "--is-shallow-repository").equals("true")
+                && git.run(
+                        "for-each-ref",
+                        "--points-at=HEAD",
+                        "--format=%(refname:strip=2)",
+                        "refs/tags")
+                    .lines()
+                    .map(tag -> tag.replaceFirst("^(.*[/@_-](?=v?\\d+[.]))?\\D*", ""))
+                    .noneMatch(text -> Version.tryParse(text).equals(Optional.of(version))));
+  }
+
+  /// Returns the files without git's own.
+  public SourceTree filesWithoutGit() {
+    SortedMap<String, SourceTree.Entry> entries = new TreeMap<>(files.entries());
+    entries.keySet().removeIf(path -> path.startsWith(".git/"));
+    return new SourceTree(entries);
   }
 
   /// Returns the tracked files that differ from `HEAD`, as paths relative to the project. Checks

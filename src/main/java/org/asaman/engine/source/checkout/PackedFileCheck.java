@@ -29,8 +29,8 @@ import org.asaman.formats.requirements.PortablePath;
 /// Finds the files in a project's sdist or wheel that its author has not chosen to publish.
 ///
 /// It compares the contents of the archive with the files that the build could read. So it works
-/// with any backend, and finds a file under any name. It does not find a file that the build has
-/// changed or embedded in another.
+/// with any backend, and finds a file under any name. It cannot find a file that the build has
+/// changed or embedded in another, so the build of a release does not see those that it [#hides].
 public final class PackedFileCheck {
   /// A file of this size may be just a line break, which does not tell where it came from.
   private static final int MAX_BLANK_BYTES = 2;
@@ -73,7 +73,11 @@ public final class PackedFileCheck {
     }
   }
 
-  private PackedFileCheck(Path project, Optional<GitWorkTree> workTree, boolean forRelease) {
+  private PackedFileCheck(
+      Path project,
+      Optional<GitWorkTree> workTree,
+      boolean forRelease,
+      Map<String, String> environment) {
     this.project = project;
     this.root = workTree.map(GitWorkTree::root).orElse(project);
     this.hasRepository = workTree.isPresent();
@@ -87,6 +91,9 @@ public final class PackedFileCheck {
             .filter(folder -> !project.startsWith(folder))
             .toList();
     workTree.ifPresent(untracked::add);
+    if (workTree.isEmpty() && forRelease && Files.exists(project.resolve(".gitignore"))) {
+      untracked.addIgnoredWithoutRepository(project, environment);
+    }
   }
 
   /// Returns the check for a project, or empty for an unpacked sdist. Its build has chosen its
@@ -116,11 +123,24 @@ public final class PackedFileCheck {
     }
     return hasSdistMetadata && workTree.filter(tree -> tree.tracksFileIn(project)).isEmpty()
         ? Optional.empty()
-        : Optional.of(new PackedFileCheck(project, workTree, forRelease));
+        : Optional.of(new PackedFileCheck(project, workTree, forRelease, environment));
   }
 
   Path project() {
     return project;
+  }
+
+  ProjectConfig config() {
+    return config;
+  }
+
+  /// Returns true for a file that git ignores or that lies outside the repository, unless
+  /// `allow-in-archives` names it.
+  public boolean hides(Path file) {
+    return findReason(PortablePath.relativize(project, file))
+        .filter(reason ->
+            reason == Reason.WHEELS ? untracked.isIgnored(file) : reason != Reason.UNTRACKED)
+        .isPresent();
   }
 
   /// Returns the paths in a project at which a member of its archives usually lies.
@@ -205,7 +225,7 @@ public final class PackedFileCheck {
             .anyMatch(glob -> glob.matches(PortablePath.relativize(project, file)));
   }
 
-  private boolean isBuiltWheel(Path file) {
+  boolean isBuiltWheel(Path file) {
     return wheelFolders.stream().anyMatch(file::startsWith)
         && Stream.of(".whl", ".tar.gz", BuildRecord.SUFFIX).anyMatch(file.toString()::endsWith);
   }
@@ -219,10 +239,6 @@ public final class PackedFileCheck {
             .filter(file -> !file.startsWith("../"))
             .distinct()
             .toList();
-    List<String> globs =
-        paths.size() <= MAX_SUGGESTED_FILES
-            ? paths
-            : paths.stream().map(file -> file.replaceFirst("/[^/]+$", "/*")).distinct().toList();
     return AsamanException.usage(
         Message.of(archiveName + " would contain files that may be private")
             .withAbbreviatedDetails(files.stream().map(PackedFile::describe).distinct().toList())
@@ -230,14 +246,20 @@ public final class PackedFileCheck {
             .withHints(
                 Hint.of(
                     "exclude private files in your build backend's settings, or move them away"),
-                config
-                    .settingsFile()
-                    .globalHint(
-                        "to publish them, as you would generated assets",
-                        "allow-in-archives",
-                        Stream.concat(
-                                config.allowInArchives().stream().map(PathGlob::text),
-                                globs.stream())
-                            .toList())));
+                allowHint(paths)));
+  }
+
+  Hint allowHint(List<String> paths) {
+    List<String> globs =
+        paths.size() <= MAX_SUGGESTED_FILES
+            ? paths
+            : paths.stream().map(file -> file.replaceFirst("/[^/]+$", "/*")).distinct().toList();
+    return config
+        .settingsFile()
+        .globalHint(
+            "to publish them, as you would generated assets",
+            "allow-in-archives",
+            Stream.concat(config.allowInArchives().stream().map(PathGlob::text), globs.stream())
+                .toList());
   }
 }

@@ -1,11 +1,17 @@
 package org.asaman.engine.source.checkout;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.source.git.GitRunner;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The paths of a checkout that git does not track, including those in submodules and nested
@@ -41,6 +47,24 @@ final class UntrackedPaths {
             add(tree.openSubmodule(folder));
           }
         });
+  }
+
+  /// Adds what the `.gitignore` files of a folder without a repository name.
+  void addIgnoredWithoutRepository(Path folder, Map<String, String> environment) {
+    try {
+      Path empty = Files.createTempDirectory("asaman-");
+      try {
+        GitRunner git = new GitRunner(empty, environment, Duration.ofMinutes(2), 256L << 20);
+        String _ = git.run("init", "--quiet");
+        String _ = git.run("config", "core.worktree", folder.toString());
+        git.runForEntries("ls-files", "-z", "--others", "--ignored", "--exclude-standard")
+            .forEach(path -> untracked.add(folder.resolve(path)));
+      } finally {
+        RecursiveDeleter.delete(empty);
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(folder, e);
+    }
   }
 
   private void addNested(GitWorkTree nested) {

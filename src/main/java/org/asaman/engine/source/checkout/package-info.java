@@ -3,5 +3,6 @@
 /// builds.
 ///
 /// Start at [LocalProjectCheckout]. After a build, [PackedFileCheck] finds the private files in an
-/// archive, and [InPlaceBuildCheck] applies it for `asaman.backend`.
+/// archive, and [ReleaseContents] finds the files that a release lacks. [WrappedBuild] does both
+/// for `asaman.backend`.
 package org.asaman.engine.source.checkout;

@@ -114,6 +114,20 @@ public record SourceFetcher(
   ///
   /// @param folder the project's path as shown in messages
   public SourcePackage readFolder(SourceTree files, Path folder, PackageBuildConfig packageConfig) {
+    return readFolder(
+        files,
+        folder,
+        packageConfig,
+        PyprojectBuildSystem.readFromCheckout(files, packageConfig.directory(), store, folder),
+        CargoFilePaths.find(files, packageConfig.directory()));
+  }
+
+  public SourcePackage readFolder(
+      SourceTree files,
+      Path folder,
+      PackageBuildConfig packageConfig,
+      PyprojectBuildSystem buildSystem,
+      CargoFilePaths cargo) {
     Digest tree = storeTree(files, store);
     String displayName =
         folder.normalize().toString().isEmpty()
@@ -127,8 +141,8 @@ public record SourceFetcher(
             tree,
             Optional.empty(),
             Optional.empty(),
-            PyprojectBuildSystem.readFromCheckout(files, packageConfig.directory(), store, folder),
-            CargoFilePaths.find(files, packageConfig.directory()),
+            buildSystem,
+            cargo,
             List.of(),
             OutdatedCythonFiles.NONE),
         packageConfig);

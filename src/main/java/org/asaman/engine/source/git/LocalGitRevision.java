@@ -84,6 +84,15 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// Returns the name of the repository's default branch, such as `origin/main`. Prefers a remote's
   /// branch, because a local one may have commits that nobody has reviewed.
   public static Optional<String> findDefaultBranch(Path folder, Map<String, String> environment) {
+    return findDefaultRef(folder, environment).map(LocalGitRevision::shortenRef);
+  }
+
+  public static String shortenRef(String ref) {
+    return ref.replaceFirst("^refs/(remotes|heads)/", "");
+  }
+
+  /// Returns the default branch's full name, which no tag or other branch can stand in for.
+  public static Optional<String> findDefaultRef(Path folder, Map<String, String> environment) {
     List<String> refs =
         runnerIn(folder, environment)
             .run("for-each-ref", "--format", "%(refname) %(symref)", "refs/remotes", "refs/heads")
@@ -99,7 +108,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
             "refs/heads/master",
             "refs/heads/trunk")
         .flatMap(pattern -> refs.stream().filter(ref -> ref.matches(pattern)))
-        .map(ref -> ref.replaceFirst("^(.* )?refs/(remotes|heads)/", ""))
+        .map(ref -> ref.replaceFirst("^.* ", ""))
         .findFirst();
   }
 

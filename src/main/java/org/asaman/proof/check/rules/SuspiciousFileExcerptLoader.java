@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.result.FileExecutionRisk;
 import org.asaman.proof.result.FileTextExcerpt;
+import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
 
 /// Attaches the first lines of each suspicious file to its finding, for display in reports. The
@@ -39,15 +42,24 @@ public final class SuspiciousFileExcerptLoader {
                 : Optional.empty());
   }
 
-  /// Attaches excerpts of installed files to the findings. Skips symlinks and files outside the
-  /// environment, which could leak a secret into a published report.
+  /// Attaches excerpts of installed files to the findings. Skips symlinks, files outside the
+  /// environment and stray files, which could leak a secret into a published report. It quotes a
+  /// stray file only if Python runs it at every start.
   public static List<VerificationFinding> attachExcerptsFromEnvironment(
       List<VerificationFinding> findings, Path sitePackages, Path environmentRoot) {
+    Set<String> strays =
+        findings.stream()
+            .filter(finding ->
+                finding.type() == FindingType.INSTALLED_STRAY
+                    && finding.executionRisk() != FileExecutionRisk.STARTUP)
+            .map(VerificationFinding::path)
+            .collect(Collectors.toSet());
     return attachExcerpts(
         findings,
         (path, maxBytes) -> {
           Path file = sitePackages.resolve(path);
-          if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+          if (strays.contains(path)
+              || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
               || !file.toRealPath().startsWith(environmentRoot.toRealPath())) {
             return Optional.empty();
           }

@@ -1,7 +1,9 @@
 package org.asaman.proof.result.gate;
 
+import static org.asaman.proof.result.Fact.DIFFERS_FROM_REBUILD;
 import static org.asaman.proof.result.Fact.FILE_WAS_NOT_READ;
 import static org.asaman.proof.result.Fact.GOT_NO_ANSWER;
+import static org.asaman.proof.result.Fact.HAS_CODE_OF_BUILD;
 import static org.asaman.proof.result.Fact.HAS_NEW_CAPABILITY;
 import static org.asaman.proof.result.Fact.HAS_NOTHING_TO_ACCEPT;
 import static org.asaman.proof.result.Fact.HAS_NOTHING_TO_COMPARE;
@@ -70,6 +72,10 @@ public final class WheelTable {
           unchecked(Reason.OFFLINE, SKIPPED_ONLINE_CHECKS).ifStrict(Outcome.ERROR),
           unchecked(Reason.NOT_REVIEWED, IS_NOT_LOCKED).ifStrict(Outcome.ERROR),
           unchecked(Reason.NOT_REVIEWED, IS_OTHER_PROJECT),
+
+          // A build tool or a colleague may have added code.
+          stop(Reason.UNEXPLAINED, HAS_CODE_OF_BUILD).onlyWaivedBy(WaivedBy.ACCEPTED_FINDING),
+          stop(Reason.UNEXPLAINED, DIFFERS_FROM_REBUILD).onlyWaivedBy(WaivedBy.ACCEPTED_FINDING),
 
           // The wheel may not work as the user expects.
           stop(Reason.MISSING_FILE, LACKS_PUBLISHED_FILES),

@@ -54,6 +54,7 @@ final class LockFieldsTest {
       case INTERPRETER -> List.of("interpreter.");
       case TOOLCHAIN -> List.of("toolchain.");
       case PACKAGE, SHARED_PACKAGE -> List.of("packages.");
+      case OWN_PROJECT -> List.of("projects.");
       case CARGO_LOCK -> List.of("packages.cargo-locks.");
       case BUILD_REQUIREMENT -> List.of("build-requirements.");
       case FILE ->

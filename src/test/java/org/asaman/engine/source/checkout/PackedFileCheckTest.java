@@ -9,18 +9,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,32 +74,43 @@ final class PackedFileCheckTest {
   }
 
   @Test
-  void buildInPlaceMayPackItsOutputsButNoCopyOfAnIgnoredFile() throws Exception {
+  void copyForTheBackendLacksIgnoredFilesAlsoBehindALink() throws Exception {
     write(".env", "secret");
-    write("build/lib/module.py", "tracked");
-    write("build/lib/_fast.so", "compiled");
-    write("build/lib/_version.py", "version");
-    Instant started = Instant.now();
-    write("_version.py", "version");
-    write("build/lib/settings.txt", "secret");
-    for (String file : List.of("_version.py", "build/lib/settings.txt")) {
-      Files.setLastModifiedTime(project().resolve(file), FileTime.from(Instant.now()));
-    }
-    SdistBuilder sdist =
-        new SdistBuilder("demo", "1.0")
-            .file("module.py", "tracked")
-            .file("_fast.so", "compiled")
-            .file("_version.py", "version");
-    InPlaceBuildCheck check = new InPlaceBuildCheck(open(project(), false).orElseThrow(), started);
-    check.requirePublishable(sdist.write(folder));
-    Path leaking = sdist.file("settings.txt", "secret").write(folder);
-    assertThatThrownBy(() -> check.requirePublishable(leaking))
-        .isInstanceOfSatisfying(
-            AsamanException.class,
-            e ->
-                assertThat(ProblemFormatter.message(e.problem()).lines())
-                    .anyMatch(
-                        line -> line.contains(".env (packed as settings.txt): git ignores it")));
+    write("build/asset.js", "asset");
+    write("../outside.txt", "secret");
+    write("assets/.gitignore", "*.js\n");
+    write("assets/app.js", "asset");
+    write("asaman.toml", "allow-in-archives = ['assets/*.js']\n");
+    Files.createSymbolicLink(project().resolve("link"), Path.of(".env"));
+    Files.createSymbolicLink(project().resolve("LICENSE"), Path.of("../outside.txt"));
+    commitAll(project());
+
+    Path copy =
+        new WrappedBuild(open(project(), true).orElseThrow())
+            .copyProject(Files.createDirectory(folder.resolve("copy")), System.getenv(), _ -> {});
+
+    assertThat(Stream.of(".env", "link", "LICENSE", "build/asset.js", "assets/app.js", "module.py"))
+        .filteredOn(file -> Files.exists(copy.resolve(file)))
+        .containsExactly("assets/app.js", "module.py");
+  }
+
+  @Test
+  void releaseFollowsGitignoreWithoutARepository() throws Exception {
+    write("../plain/.gitignore", ".env\n");
+    write("../plain/.env", "secret");
+    write("../plain/module.py", "");
+    Path plain = folder.resolve("plain").toRealPath();
+    PackedFileCheck check = open(plain, true).orElseThrow();
+
+    assertThat(check.hides(plain.resolve(".env"))).isTrue();
+    assertThat(check.hides(plain.resolve("module.py"))).isFalse();
+  }
+
+  @Test
+  void refusesARepositoryThatBelongsToAnotherDirectory() throws Exception {
+    write("../stranger/.git", "gitdir: ../project/.git\n");
+    assertThatThrownBy(() -> open(folder.resolve("stranger"), true))
+        .isInstanceOf(AsamanException.class);
   }
 
   @Test

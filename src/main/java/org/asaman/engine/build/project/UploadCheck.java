@@ -1,0 +1,81 @@
+package org.asaman.engine.build.project;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.source.checkout.LocalProjectCheckout;
+import org.asaman.engine.source.checkout.PackedFileCheck;
+import org.asaman.engine.source.checkout.ReleaseContents;
+import org.asaman.engine.source.sdist.SourceTree;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.GitLfsPointerDetector;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.requirements.Version;
+
+/// Refuses the sdist of a release that should not be uploaded. Its wheels are built from it.
+record UploadCheck(String fileName, SourceTree members, DiskCacheStore store) {
+  /// @param files empty if the project is an unpacked sdist
+  /// @param nameWithoutGit builds the sdist without git's history, and returns its file name
+  void run(
+      Optional<PackedFileCheck> files,
+      LocalProjectCheckout checkout,
+      ValueOrProblem.Step<Optional<String>> nameWithoutGit,
+      ProgressListener listener)
+      throws InterruptedException {
+    Optional<Version> version = readVersion();
+    if (version.isPresent()) {
+      if (checkout.isShallowWithoutTag(version.get()) && isFromGit(version.get(), nameWithoutGit)) {
+        throw AsamanException.usage(
+            Message.of("the build guessed the version " + version.get() + " in a shallow clone")
+                .withCause("the version comes from git, and this clone has no such tag")
+                .withHints(
+                    Hint.command("to get the tags, run", "git", "fetch", "--unshallow", "--tags"),
+                    Hint.of("in GitHub Actions, set `fetch-depth: 0` for actions/checkout")));
+      }
+      AsamanException.throwUsageIf(
+          !version.get().equals(version.get().withoutLocal()),
+          "the public index refuses the local version " + version.get(),
+          Hint.of("if the version comes from git, commit your changes and tag the commit"),
+          Hint.of("for an index that takes local versions, build without `--release`"));
+    }
+    requireNoLfsPointer();
+    if (files.isPresent()) {
+      ReleaseContents contents = new ReleaseContents(files.get(), members);
+      contents.requireAllowedFiles(fileName);
+      contents.warnOfHiddenAssets(listener);
+    }
+  }
+
+  /// A backend may fall back to version 0, with or without a history.
+  private boolean isFromGit(Version version, ValueOrProblem.Step<Optional<String>> nameWithoutGit)
+      throws InterruptedException {
+    return version.equals(Version.parse("0"))
+        || !nameWithoutGit.run().equals(Optional.of(fileName));
+  }
+
+  private Optional<Version> readVersion() {
+    return members
+        .findFile("PKG-INFO")
+        .map(file -> PackageMetadataHeaders.parse(store.read(file)).values("Version"))
+        .flatMap(values -> values.stream().findFirst())
+        .flatMap(Version::tryParse);
+  }
+
+  private void requireNoLfsPointer() {
+    List<String> pointers =
+        GitLfsPointerDetector.findPointers(
+            members.entries().keySet(),
+            (path, maxBytes) ->
+                members.findFile(path).filter(file -> file.size() <= maxBytes).map(store::read));
+    if (!pointers.isEmpty()) {
+      throw AsamanException.usage(
+          Message.of(fileName + " would contain Git LFS pointers instead of the files")
+              .withAbbreviatedDetails(pointers)
+              .withHints(GitLfsPointerDetector.PULL_HINTS));
+    }
+  }
+}

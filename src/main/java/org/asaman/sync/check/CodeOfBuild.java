@@ -1,0 +1,161 @@
+package org.asaman.sync.check;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.wheel.FileKind;
+import org.asaman.formats.wheel.InstalledLayout;
+import org.asaman.formats.wheel.WheelContentsComparison;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
+import org.asaman.proof.check.rules.AllowGeneratedVersionFileRule;
+import org.asaman.proof.compare.filetree.FileTree;
+import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
+import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.sync.read.WheelFile;
+
+/// Finds the code in a built wheel that only its build can have put there: a file that the
+/// published wheel has as in the source, or a module that neither of them has.
+///
+/// It cannot judge a file that both builds generate, unless the published one only states the
+/// version.
+///
+/// @param mayCompile whether a wheel of the release is expected to have machine code
+record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompile) {
+  static final int MAX_LINES = 20;
+  private static final Pattern NATIVE_SOURCE_PATTERN =
+      Pattern.compile("(?is).*\\.(c|cc|cpp|cxx|pyx|rs|go|zig|f|f\\d\\d|s|cu)");
+
+  /// @param newLines the first lines that the published wheel's file lacks
+  record File(String sha256, List<String> newLines) {}
+
+  /// Returns each such file by its installed path.
+  ///
+  /// @param publishedFile downloads the published wheel, which few comparisons need
+  SortedMap<String, File> find(
+      WheelFile wheel, WheelContentsComparison listings, Supplier<Path> publishedFile) {
+    try (WheelFileTree archive = new WheelFileTree(wheel.fileName(), wheel.file());
+        WheelSourceFiles sources = new WheelSourceFiles(source, store)) {
+      boolean compiles =
+          mayCompile
+              || sources.fileNames().stream().anyMatch(NATIVE_SOURCE_PATTERN.asMatchPredicate());
+      // The listings have only checksums, which a build tool could keep as they are.
+      Set<String> suspects =
+          archive.paths().stream()
+              .filter(member -> isCode(member, compiles))
+              .filter(member ->
+                  listings.changedFiles().containsKey(member)
+                      || sources.findOriginals(member, archive).isEmpty())
+              .collect(Collectors.toSet());
+      return suspects.isEmpty()
+          ? new TreeMap<>()
+          : compare(suspects, wheel.name(), archive, publishedFile.get(), sources);
+    }
+  }
+
+  private static boolean isCode(String member, boolean compiles) {
+    return !WheelPath.isInDistInfo(member)
+        && switch (FileKind.of(member)) {
+          case STARTUP, MODULE, BYTECODE, OTHER_CODE -> true;
+          case MACHINE_CODE -> !compiles;
+          case METADATA, DATA -> false;
+        };
+  }
+
+  private SortedMap<String, File> compare(
+      Set<String> suspects,
+      WheelName name,
+      WheelFileTree archive,
+      Path publishedFile,
+      WheelSourceFiles sources) {
+    try (WheelFileTree publishedArchive = new WheelFileTree("the published wheel", publishedFile)) {
+      FileTreeWithRenamedPaths published = ComparedWheel.layOut(publishedArchive, source.release());
+      ComparedWheel built =
+          ComparedWheel.of(
+              archive, ComparedWheel.layOut(archive, name.release()), published, name, sources);
+      SortedMap<String, File> found = new TreeMap<>();
+      for (String path : built.files().paths()) {
+        if (suspects.contains(built.files().originalPath(path))
+            && (published.hasFile(path)
+                ? isChanged(path, built, published, sources)
+                : isAdded(path, built, sources))) {
+          List<String> newLines =
+              readLines(built.files(), path)
+                  .filter(
+                      Predicate.not(
+                          readLines(published, path).collect(Collectors.toSet())::contains))
+                  .limit(MAX_LINES)
+                  .toList();
+          found.put(
+              built.displayPath(path),
+              new File(built.files().fingerprint(path).sha256(), newLines));
+        }
+      }
+      return found;
+    }
+  }
+
+  private static Stream<String> readLines(FileTree wheel, String path) {
+    return Optional.of(path)
+        .filter(wheel::hasFile)
+        .flatMap(wheel::readBytes)
+        .map(content -> new String(content, StandardCharsets.UTF_8))
+        .filter(text -> text.indexOf('\0') < 0)
+        .stream()
+        .flatMap(String::lines)
+        .filter(line -> !line.isBlank());
+  }
+
+  private boolean isAdded(String path, ComparedWheel built, WheelSourceFiles sources) {
+    return sources.isGenerated(path, built.files())
+        && sources.findOriginals(path, built.files()).isEmpty()
+        && !isSameCode(path, built, Optional.of(new byte[0]))
+        && !statesOnlyVersion(built.files(), path)
+        && built.findHarmlessType(path).isEmpty();
+  }
+
+  private boolean isChanged(
+      String path, ComparedWheel built, FileTree published, WheelSourceFiles sources) {
+    if (built.files().hasSameLines(published, path)) {
+      return false;
+    }
+    List<String> originals = sources.findOriginals(path, published);
+    if (originals.isEmpty()) {
+      boolean isKnown = statesOnlyVersion(published, path) || FileKind.runsAtPythonStartup(path);
+      return isKnown
+          && !isSameCode(path, built, published.readBytes(path))
+          && isAdded(path, built, sources);
+    }
+    String hash = built.files().fingerprint(path).sha256();
+    return originals.stream()
+            .noneMatch(original ->
+                sources.hashPatched(original).equals(hash)
+                    || isSameCode(path, built, sources.readPatched(original)))
+        && !(statesOnlyVersion(published, path) && statesOnlyVersion(built.files(), path))
+        && built.findHarmlessType(path).isEmpty();
+  }
+
+  private static boolean isSameCode(String path, ComparedWheel built, Optional<byte[]> expected) {
+    return (path.endsWith(".py") || path.startsWith(InstalledLayout.SCRIPTS))
+        && PythonCode.isSameButForVersion(built.files().readBytes(path), expected);
+  }
+
+  private boolean statesOnlyVersion(FileTree wheel, String path) {
+    return FileKind.of(path) == FileKind.MODULE
+        && wheel
+            .readBytes(path)
+            .filter(text -> AllowGeneratedVersionFileRule.canReplace(text, text, source.version()))
+            .isPresent();
+  }
+}

@@ -1,0 +1,106 @@
+package org.asaman.sync.read;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.BuildLockStalenessReport;
+import org.asaman.engine.plan.OwnProject;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.LocalProjectFolder;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Lists the user's own projects whose build tools the build lock pins.
+public final class OwnProjects {
+  private OwnProjects() {}
+
+  /// Returns the projects of one target, whether or not this sync installs them.
+  public static List<OwnProject> list(SyncRequest request, SyncTarget target) {
+    List<Path> folders = new ArrayList<>();
+    for (RequirementLine line : target.input().file().applicableLines(target.markers())) {
+      if (line.target() instanceof RequirementTarget.WorkspaceProject project) {
+        project.folder().map(LocalProjectFolder::path).ifPresent(folders::add);
+      }
+    }
+    // Poetry needs no backend for a project that names none.
+    if (installsUnlistedRoot(request)
+        && (request.installer() != PackageManager.POETRY
+            || PackageManagerConfigReader.readTomlIfExists(request.root().resolve("pyproject.toml"))
+                .filter(file -> file.has("build-system"))
+                .isPresent())) {
+      folders.add(request.root());
+    }
+    if (folders.isEmpty()) {
+      return List.of();
+    }
+    TomlTableReader uv =
+        new UvConfigFiles(
+                PackageManagerConfigReader.forInputFile(request.input(), Map.of(), Map.of()))
+            .readProjectSettings();
+    return folders.stream()
+        .filter(folder ->
+            Stream.of("pyproject.toml", "setup.py")
+                .anyMatch(name -> FileAccessTracker.exists(folder.resolve(name))))
+        .map(PathCanonicalizer::of)
+        .distinct()
+        .map(folder -> OwnProject.read(folder, target.input()))
+        // A build without isolation uses the packages of the environment.
+        .filter(project ->
+            !uv.isTrue("no-build-isolation")
+                && !uv.parseEach("no-build-isolation-package", ProjectName::of)
+                    .contains(project.name()))
+        .toList();
+  }
+
+  /// Whether the package manager installs the root project although its lock does not list it.
+  public static boolean installsUnlistedRoot(SyncRequest request) {
+    PackageManager tool = request.installer();
+    return (tool == PackageManager.POETRY || tool == PackageManager.PDM)
+        && FirstPartyProjectDetector.readName(request.root()).isPresent()
+        && tool.readPackageMode(
+                PackageManagerConfigReader.readToolTable(request.root(), tool.executableName()))
+            .orElse(true);
+  }
+
+  /// Returns the reasons why pins are out of date. Missing pins are no such reason.
+  static List<BuildLockStalenessReport.Difference> findOutdated(
+      SyncRequest request, SyncTarget target, MultiTargetBuildLock lock) {
+    if (lock.projects().isEmpty()) {
+      return List.of();
+    }
+    return list(request, target).stream()
+        .flatMap(project ->
+            lock.findProject(project.path(), target.key()).stream()
+                .map(pins ->
+                    BuildLockStalenessReport.compare(pins, project, request.build().settings())))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /// Returns why a sync would add pins to a build lock that is otherwise up to date.
+  public static List<BuildLockStalenessReport.Difference> findUnpinned(SyncProject project) {
+    if (!project.request().mayPin() || project.committedLock().isEmpty()) {
+      return List.of();
+    }
+    return project.targets().stream()
+        .flatMap(target ->
+            list(project.request(), target).stream()
+                .filter(own -> project.findPins(own, target.key()).isEmpty()))
+        .map(own ->
+            new BuildLockStalenessReport.Difference(
+                BuildLockStalenessReport.Reason.PACKAGES,
+                "the build dependencies of your project " + own.name() + " are not locked"))
+        .distinct()
+        .toList();
+  }
+}
