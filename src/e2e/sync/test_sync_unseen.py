@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 
 import pytest
 from builds.applications import BACKEND
@@ -57,9 +58,12 @@ def test_own_project_keeps_its_pinned_tools_until_an_upgrade(package, index):
     assert install_afresh(package, f"asaman bundle -o ../bundle.tar; {offline_command('sync --locked')}") == "1 1"
     assert install_afresh(package, "asaman sync --upgrade tool") == "2 2"
 
-    # A pull request pins a file that the index does not list.
-    genuine = index.projects["tool"]["tool-2-py3-none-any.whl"]["hashes"]["sha256"]
-    package.write({LOCK: package.read(LOCK).replace(genuine, "a" * 64)})
+    # A pull request pins a release of today, or a file that the index does not list.
+    entry = index.projects["tool"]["tool-2-py3-none-any.whl"]
+    uploaded, entry["upload-time"] = entry["upload-time"], time.strftime("%Y-%m-%dT00:00:00Z", time.gmtime())
+    package.run("asaman sync --locked --cache-dir ../colleague", "younger than your cooldown", code=1)
+    entry["upload-time"] = uploaded
+    package.write({LOCK: package.read(LOCK).replace(entry["hashes"]["sha256"], "a" * 64)})
     package.run("rm -r .venv tools.txt; asaman sync --locked", "it builds your project app", code=1)
     package.run("test ! -e tools.txt; asaman verify wheels", "it builds your project app", code=1)
 
@@ -79,7 +83,7 @@ def test_lock_without_own_pins_takes_no_newer_tools_until_a_plain_sync_adds_them
     package.run("GIT_COMMITTER_DATE=2026-11-01T00:00:00Z git commit -qam old")
     publish_tools(index, "2", "2026-12-01T00:00:00Z")
     assert install_afresh(package, "asaman sync --locked; asaman verify wheels; git diff --exit-code") == "1 1"
-    package.run("asaman status", "are not locked", code=1)
+    package.run("asaman status", "is out of date", code=1)
     package.run(f"asaman sync; grep -q targets.projects {LOCK}; asaman status")
 
 
@@ -90,18 +94,20 @@ def test_branch_wheel_is_rebuilt_once_and_a_forged_one_never_runs(app, index):
     lock_dependencies(app, "uv", ["web==2", "base==1"])
     app.run("asaman sync --no-install --cache-dir ../colleague")
     app.commit()
-    app.run("asaman sync --locked", "rebuilding what main does not list, before it can run: base 1")
+    app.run("asaman sync --locked", "rebuilding what main does not list, before it can run: base==1")
     assert "rebuilding" not in app.run("rm -r .venv; asaman sync --locked")
     assert "rebuilding" not in app.run("asaman verify wheels --cache-dir ../ci; asaman sync --locked --cache-dir ../ci")
 
     # The colleague's build gives other bytes, under the same pins.
-    forged = make_wheel("base", "1", read_archive(app.find_one("wheels/base-*.whl")) | {"base/__init__.py": "ORIGIN = 'forged'\n"})
-    genuine = sha256(app.find_one("wheels/base-*.whl"))
-    app.at("wheels").write(forged)
-    verified = app.read("verified-uv.txt").replace(genuine, sha256(app.find_one("wheels/base-*.whl")))
-    app.write({"verified-uv.txt": verified}).run("rm wheels/*.build.json; sed -i '/# wheel:/d' verified-uv.txt")
+    wheel, record = app.find_one("wheels/base-*.whl"), app.find_one("wheels/base-*.build.json")
+    genuine, size = sha256(wheel), wheel.stat().st_size
+    files = read_archive(wheel)
+    wheel.unlink()
+    app.at("wheels").write(make_wheel("base", "1", files | {"base/__init__.py": "ORIGIN = 'forged'\n"}))
+    record.write_text(re.sub(rf"\b{size}\b", str(wheel.stat().st_size), record.read_text().replace(genuine, sha256(wheel))))
+    app.run(f"sed -i 's/{genuine}/{sha256(wheel)}/; /# wheel:/d' verified-uv.txt; git add -f wheels")
     app.commit()
-    app.run("asaman sync --no-install", code=(0, 1))
+    app.run("asaman sync --no-install")
     app.run("asaman run python -c 'import base'", "differs from its rebuild", "base/__init__.py", code=1)
     assert installed_package_origins(app)["base-1"] != "forged"
     app.run("asaman sync --no-build")
@@ -125,6 +131,7 @@ def test_sync_fails_on_known_malware_and_without_an_answer(project, index):
         return request.send(json.dumps({"results": [{"vulns": [{"id": name} for name in advisories]}]}).encode())
 
     index.answer = answer
+    project = project.at(UV_DEFAULT_INDEX=None, PIP_INDEX_URL=None)
     project.write({"pyproject.toml": '[project]\nname = "app"\nversion = "1"\nrequires-python = ">=3.10"\ndependencies = ["six==1.17.0"]\n'})
     project.write({"asaman.toml": '[sync."uv.lock"]\nhermetic = false\ncheck-updates = false\n'}).run("uv lock")
     checked = project.at(UV_MALWARE_CHECK="1", UV_MALWARE_CHECK_URL=index.root)

@@ -54,7 +54,7 @@ final class FirstDownloadCheck {
           "cannot check the wheel yet: " + result.summary(),
           Hint.of("try again in a few minutes"));
     }
-    return Optional.of("differs: " + result.summary() + "; a rebuild may explain that later")
+    return Optional.of("differs: " + result.summary())
         .filter(_ -> policy.evaluate(result).differs());
   }
 }

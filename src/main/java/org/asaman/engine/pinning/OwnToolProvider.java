@@ -168,7 +168,7 @@ public record OwnToolProvider(
         Digest.ofLines(
             "own build tools 1",
             entryFactory.buildIndex().describeLocations(),
-            pins.lock().toolPins(pins.entry()).toString());
+            pins.listFiles() + " " + pins.listHashes());
     PinnedBuildInputsFile file =
         new PinnedBuildInputsFile(
             lockFile,

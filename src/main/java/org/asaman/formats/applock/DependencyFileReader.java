@@ -77,6 +77,17 @@ public record DependencyFileReader(
       }
     }
 
+    /// Returns the entries of a selection for one environment, including the user's own projects.
+    public List<RequirementLine> selectEntries(
+        GroupAndExtraSelection selection, Map<String, String> markers) {
+      return lock
+          .map(contents -> contents.select(selection, () -> markers))
+          .orElseGet(this::allEntries)
+          .stream()
+          .filter(line -> line.appliesTo(markers))
+          .toList();
+    }
+
     /// Returns the normalized names of the groups that a plain install takes, as `uv sync` takes
     /// `dev`.
     public Set<String> defaultGroups() {

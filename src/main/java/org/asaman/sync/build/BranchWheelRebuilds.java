@@ -137,6 +137,9 @@ public record BranchWheelRebuilds(
             .withAbbreviatedDetails(paths)
             .withHints(
                 request.verifyHint("to see how it differs, run"),
-                Hint.of("to use your own build, delete the wheel, and run `asaman sync`")));
+                Hint.of(
+                    "to use your own build, delete the wheel and its lines in "
+                        + request.verifiedFile()
+                        + ", and run `asaman sync`")));
   }
 }

@@ -15,7 +15,6 @@ import org.asaman.engine.lock.file.OwnProjectPins;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.OwnProject;
-import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Message;
@@ -60,7 +59,7 @@ public record OwnToolStep(WheelBuildService engine, BuildPlanner planner) {
     MultiTargetBuildLock lock = project.currentLock().orElseThrow();
     List<OwnProjectPins> projects = new ArrayList<>();
     for (SyncTarget target : project.targets()) {
-      for (OwnProject own : OwnProjects.list(plan.request(), target)) {
+      for (OwnProject own : OwnProjects.list(project, target)) {
         Optional<OwnProjectPins> old = lock.findProject(own.path(), target.key());
         if (old.isEmpty()) {
           tryPin(plan, target, own).ifPresent(projects::add);
@@ -133,9 +132,7 @@ public record OwnToolStep(WheelBuildService engine, BuildPlanner planner) {
     }
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Instant today = ExcludeNewerCutoff.today(now).instant();
-    Instant cooled =
-        today.minus(
-            ProjectCooldown.read(request.input(), request.readVerifyConfig().verify()).period());
+    Instant cooled = OwnProjects.findCooledDate(request);
     return Stream.concat(
             oldDate.map(ExcludeNewerCutoff::instant).filter(cooled::isAfter).stream(),
             Stream.of(cooled, today, now))

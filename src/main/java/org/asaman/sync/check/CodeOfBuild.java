@@ -2,11 +2,13 @@ package org.asaman.sync.check;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -14,6 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelContentsComparison;
@@ -65,7 +69,7 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
   }
 
   private static boolean isCode(String member, boolean compiles) {
-    return !WheelPath.isInDistInfo(member)
+    return (!WheelPath.isInDistInfo(member) || member.endsWith("/entry_points.txt"))
         && switch (FileKind.of(member)) {
           case STARTUP, MODULE, BYTECODE, OTHER_CODE -> true;
           case MACHINE_CODE -> !compiles;
@@ -87,9 +91,7 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
       SortedMap<String, File> found = new TreeMap<>();
       for (String path : built.files().paths()) {
         if (suspects.contains(built.files().originalPath(path))
-            && (published.hasFile(path)
-                ? isChanged(path, built, published, sources)
-                : isAdded(path, built, sources))) {
+            && isFromBuild(path, built, published, sources)) {
           List<String> newLines =
               readLines(built.files(), path)
                   .filter(
@@ -106,6 +108,39 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
     }
   }
 
+  private boolean isFromBuild(
+      String path, ComparedWheel built, FileTree published, WheelSourceFiles sources) {
+    if (path.equals(InstalledLayout.DIST_INFO + "entry_points.txt")) {
+      return hasUndeclaredEntryPoint(path, built.files(), published, sources);
+    }
+    return published.hasFile(path)
+        ? isChanged(path, built, published, sources)
+        : isAdded(path, built, sources);
+  }
+
+  /// A patch may add an entry point, and only a build can tell which.
+  private static boolean hasUndeclaredEntryPoint(
+      String path, FileTree built, FileTree published, WheelSourceFiles sources) {
+    Function<FileTree, Optional<List<String>>> read =
+        wheel ->
+            wheel
+                .readMetadataFile(path)
+                .flatMap(EntryPoints::parse)
+                .map(EntryPoints::lines)
+                .map(lines -> lines.stream().map(EntryPoints::maskPythonMinorVersion).toList());
+    if (sources.isPatched() || (published.hasFile(path) && built.hasSameLines(published, path))) {
+      return false;
+    }
+    // Installers may read an ambiguous file in different ways.
+    List<String> added = new ArrayList<>(read.apply(built).orElse(List.of("?")));
+    added.removeAll(read.apply(published).orElse(List.of()));
+    return !added.isEmpty()
+        && !ExceptionTranslator.tryGet(
+                () -> sources.project().metadata().entryPoints().possibleItems())
+            .orElse(List.of())
+            .containsAll(added);
+  }
+
   private static Stream<String> readLines(FileTree wheel, String path) {
     return Optional.of(path)
         .filter(wheel::hasFile)
@@ -118,8 +153,8 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
   }
 
   private boolean isAdded(String path, ComparedWheel built, WheelSourceFiles sources) {
-    return sources.isGenerated(path, built.files())
-        && sources.findOriginals(path, built.files()).isEmpty()
+    return sources.findOriginals(path, built.files()).isEmpty()
+        && !sources.isAddedByPatch(path, built.files())
         && !isSameCode(path, built, Optional.of(new byte[0]))
         && !statesOnlyVersion(built.files(), path)
         && built.findHarmlessType(path).isEmpty();
@@ -130,7 +165,7 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
     if (built.files().hasSameLines(published, path)) {
       return false;
     }
-    List<String> originals = sources.findOriginals(path, published);
+    List<String> originals = sources.findOriginalsOfAnyName(path, published);
     if (originals.isEmpty()) {
       boolean isKnown = statesOnlyVersion(published, path) || FileKind.runsAtPythonStartup(path);
       return isKnown
@@ -147,8 +182,10 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
   }
 
   private static boolean isSameCode(String path, ComparedWheel built, Optional<byte[]> expected) {
-    return (path.endsWith(".py") || path.startsWith(InstalledLayout.SCRIPTS))
-        && PythonCode.isSameButForVersion(built.files().readBytes(path), expected);
+    return path.startsWith(InstalledLayout.SCRIPTS)
+        ? PythonCode.isSameScript(built.files().readBytes(path), expected)
+        : path.endsWith(".py")
+            && PythonCode.isSameButForVersion(built.files().readBytes(path), expected);
   }
 
   private boolean statesOnlyVersion(FileTree wheel, String path) {

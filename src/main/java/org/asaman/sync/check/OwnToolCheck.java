@@ -1,14 +1,14 @@
 package org.asaman.sync.check;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.YankedRelease;
@@ -18,17 +18,20 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.OwnProject;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.result.DistributionFileId;
+import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.sync.read.OwnProjects;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncTarget;
 
 /// Asks the index about the pinned build tools of the user's own projects. As for any other build
-/// tool, a file that the index lacks stops the run, and so does a new pin of a yanked release.
+/// tool, a file that the index lacks stops the run, and so does a new pin of a yanked release. A
+/// new pin of a young release stops it too, as these tools run without a sandbox.
 public record OwnToolCheck(SyncProject project, BuildPlanner planner) {
   /// Returns the pins that have a file which an earlier build lock lacks.
   public static List<OwnProjectPins> findNew(
@@ -37,15 +40,8 @@ public record OwnToolCheck(SyncProject project, BuildPlanner planner) {
         .filter(pins ->
             earlier.get().stream()
                 .flatMap(lock -> lock.projects().stream())
-                .noneMatch(old -> listHashes(old).containsAll(listHashes(pins))))
+                .noneMatch(old -> old.listHashes().containsAll(pins.listHashes())))
         .toList();
-  }
-
-  private static Set<Hash> listHashes(OwnProjectPins pins) {
-    return pins.listFiles().values().stream()
-        .flatMap(List::stream)
-        .flatMap(file -> file.hashes().stream())
-        .collect(Collectors.toSet());
   }
 
   /// @param isNew whether a yanked release stops the run, instead of causing a warning
@@ -57,7 +53,7 @@ public record OwnToolCheck(SyncProject project, BuildPlanner planner) {
     PackageIndexClient index = project.indexesOfBuilds(planner).toolIndex();
     List<WheelVerificationResult> results = new ArrayList<>();
     for (SyncTarget target : index.isOffline() ? List.<SyncTarget>of() : project.targets()) {
-      for (OwnProject own : OwnProjects.list(project.request(), target)) {
+      for (OwnProject own : OwnProjects.list(project, target)) {
         project
             .findPins(own, target.key())
             .filter(projects::contains)
@@ -104,12 +100,52 @@ public record OwnToolCheck(SyncProject project, BuildPlanner planner) {
           WithdrawnReleaseCheck.stopUnlisted(DistributionFileId.of(tool), tool, files, use));
     }
     Optional<YankedRelease> yanked = YankedRelease.find(tool, listed.stream());
-    if (yanked.isEmpty() || (isNew && !isChosenByUser(own, tool))) {
-      return yanked.map(release ->
-          WithdrawnReleaseCheck.stopYanked(DistributionFileId.of(tool), release, files, use));
+    if (yanked.isPresent() && isNew && !isChosenByUser(own, tool)) {
+      return Optional.of(
+          WithdrawnReleaseCheck.stopYanked(DistributionFileId.of(tool), yanked.get(), files, use));
     }
-    planner.listener().warn(yanked.get().asPinIn(project.request().lockFile()));
-    return Optional.empty();
+    yanked.ifPresent(
+        release -> planner.listener().warn(release.asPinIn(project.request().lockFile())));
+    if (!isNew || !isNeedlesslyYoung(own, tool, listed, index)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        WheelVerificationResult.ofFault(
+            DistributionFileId.of(tool),
+            Fact.IS_YOUNG,
+            WithdrawnReleaseCheck.toCause("young-build-dependency", tool, files),
+            Message.of("the locked build dependency is younger than your cooldown")
+                .withDetail(use)
+                .withHints(
+                    Hint.command(
+                        "to lock an older release, run",
+                        "asaman",
+                        "sync",
+                        "--upgrade",
+                        tool.name()))));
+  }
+
+  /// Whether a file is younger than the cooldown, although the project allows an older release.
+  private boolean isNeedlesslyYoung(
+      OwnProject own, Release tool, List<DistributionFile> files, PackageIndexClient index) {
+    Instant cooled =
+        project
+            .request()
+            .build()
+            .settings()
+            .cutoff()
+            .map(ExcludeNewerCutoff::instant)
+            .orElseGet(() -> OwnProjects.findCooledDate(project.request()));
+    Predicate<DistributionFile> isYoung =
+        file -> file.uploadTime().filter(cooled::isBefore).isPresent();
+    return files.stream().anyMatch(isYoung)
+        && index.listFiles(tool.name()).stream()
+            .filter(isYoung.negate())
+            .flatMap(file -> file.version(tool.name()).stream())
+            .anyMatch(version ->
+                listRequirements(own)
+                    .filter(requirement -> requirement.name().equals(tool.name()))
+                    .allMatch(requirement -> requirement.specifier().contains(version)));
   }
 
   private static boolean isSameFile(DistributionFile locked, DistributionFile listed) {
@@ -117,10 +153,14 @@ public record OwnToolCheck(SyncProject project, BuildPlanner planner) {
   }
 
   private boolean isChosenByUser(OwnProject own, Release tool) {
-    return Stream.concat(
-            own.requires().stream().map(Requirement::parse),
-            own.settings().constraints(project.targets().getFirst().markers()).stream()
-                .map(InstallerBuildSettings.Constraint::requirement))
+    return listRequirements(own)
         .anyMatch(requirement -> WithdrawnReleaseCheck.pinsExactly(requirement, tool));
+  }
+
+  private Stream<Requirement> listRequirements(OwnProject own) {
+    return Stream.concat(
+        own.requires().stream().map(Requirement::parse),
+        own.settings().constraints(project.targets().getFirst().markers()).stream()
+            .map(InstallerBuildSettings.Constraint::requirement));
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.sync.check;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -14,14 +15,20 @@ import org.asaman.formats.python.PythonTokenizer;
 final class PythonCode {
   private static final Pattern COMMENT_OR_SPACE_PATTERN = Pattern.compile("#.*|\\s+");
 
+  private static final String VERSION_REGEX =
+      "(?:v?\\d[\\w.+!-]*+|\\d[\\d:.+ TZ-]*+|g?[0-9a-f]{7,64}+|dev\\w*+|unknown|)";
   private static final String PLAIN_VALUE_REGEX =
-      "(?:'[\\w.+!: -]*+'|\"[\\w.+!: -]*+\"|\\d++|None)";
+      "(?:'%1$s'|\"%1$s\"|\\d++|None)".formatted(VERSION_REGEX);
 
   /// Matches a top-level line such as `__version__ = "1.0"` or `git_revision = None`.
   private static final Pattern VERSION_LINE_PATTERN =
       Pattern.compile(
-          "(?im)^((?:\\w*(?:version|revision|commit|git|build_?(?:date|time))\\w*+(?:: str)? ?= ?){1,3})"
+          "(?im)^((?:\\w*(?:version|revision|commit|git_|build_?(?:date|time))\\w*+(?:: str)? ?= ?){1,3})"
               + "(?:%1$s|\\((?:%1$s(?:, ?)?){1,9}\\))$".formatted(PLAIN_VALUE_REGEX));
+
+  /// Matches the first line of a script that only names a Python, which installers replace.
+  private static final Pattern SHEBANG_PATTERN =
+      Pattern.compile("\\A#! ?(\\S*env )?\\S*python[\\w.]*( -[A-Za-z]+)?\\s*\\n");
 
   private PythonCode() {}
 
@@ -35,6 +42,16 @@ final class PythonCode {
     UnaryOperator<String> hideValues =
         text -> VERSION_LINE_PATTERN.matcher(text).replaceAll("$1 0");
     return isSameText(decode(first).map(hideValues), decode(second).map(hideValues));
+  }
+
+  /// Returns true if two scripts differ only in line endings, and in the Python that runs them.
+  static boolean isSameScript(Optional<byte[]> first, Optional<byte[]> second) {
+    Function<byte[], String> normalize =
+        content ->
+            SHEBANG_PATTERN
+                .matcher(new String(content, StandardCharsets.ISO_8859_1).replace("\r\n", "\n"))
+                .replaceFirst("#!python\n");
+    return first.isPresent() && first.map(normalize).equals(second.map(normalize));
   }
 
   private static boolean isSameText(Optional<String> first, Optional<String> second) {

@@ -14,6 +14,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.compare.filetree.FileTree;
 import org.asaman.proof.compare.filetree.SdistFileTree;
@@ -69,8 +70,28 @@ final class WheelSourceFiles implements AutoCloseable {
   /// Returns the sdist's files that have the name and the lines of a wheel's file.
   List<String> findOriginals(String path, FileTree wheel) {
     return pathsByName.get().getOrDefault(ArchiveMemberPaths.fileName(path), List.of()).stream()
-        .filter(own -> sdist().fingerprint(own).equalsIgnoringLineEndings(wheel.fingerprint(path)))
+        .filter(own ->
+            hasSameLines(own, path, wheel)
+                || (path.startsWith(InstalledLayout.SCRIPTS)
+                    && PythonCode.isSameScript(sdist().readBytes(own), wheel.readBytes(path))))
         .toList();
+  }
+
+  /// Like [#findOriginals], but the build may have renamed the file.
+  List<String> findOriginalsOfAnyName(String path, FileTree wheel) {
+    List<String> originals = findOriginals(path, wheel);
+    return originals.isEmpty()
+        ? sdist().paths().stream().filter(own -> hasSameLines(own, path, wheel)).toList()
+        : originals;
+  }
+
+  private boolean hasSameLines(String own, String path, FileTree wheel) {
+    return sdist().fingerprint(own).equalsIgnoringLineEndings(wheel.fingerprint(path));
+  }
+
+  boolean isAddedByPatch(String path, FileTree built) {
+    return isPatched()
+        && edits.get().stream().anyMatch(edit -> edit.newHash().equals(hash(built, path)));
   }
 
   /// Returns the hash of an sdist's file after the user's patches, or `""` if they delete it.

@@ -324,8 +324,7 @@ public final class WithdrawnReleaseCheck {
             .withHints(Hint.command(purpose, "asaman", "sync", "--upgrade", tool.name())));
   }
 
-  private static AcceptedFinding.Cause toCause(
-      String id, Release tool, List<DistributionFile> files) {
+  static AcceptedFinding.Cause toCause(String id, Release tool, List<DistributionFile> files) {
     Stream<String> hashes =
         files.stream().flatMap(file -> file.hashes().stream()).map(Hash::toString);
     return new AcceptedFinding.Cause(id, tool.toString(), BuiltWheelCheck.hash(hashes));

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.OwnToolStep;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.OwnProjects;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.write.WriteStep;
@@ -105,12 +107,26 @@ final class OwnToolSupply {
     }
   }
 
-  /// Without pins, the project gets tools that existed when the build lock was written.
+  /// Without pins, the project gets tools that existed when the build lock was written. A date from
+  /// the lock is the same on every machine, but its tools may be too old for the project.
   private void supplyAsOfLock(OwnProject project, Build build) throws InterruptedException {
-    List<ExcludeNewerCutoff> dates = listDatesOfLock();
+    Optional<Instant> committed =
+        FileAccessTracker.runUntracked(() ->
+            new ProjectGit(request.root(), engine.environment())
+                .findLastCommitTime(request.lockFile()));
+    // Nobody reviews the lock's dates, so a later one counts only if no older tool resolves.
+    Instant cooled = OwnProjects.findCooledDate(request);
+    List<Instant> dates =
+        Stream.concat(findNewestDate().stream(), committed.stream())
+            .map(date -> Collections.min(List.of(date, cooled, committed.orElse(cooled))))
+            .toList();
     List<Release> tried = List.of();
-    for (int first = 0; first < dates.size(); first++) {
-      List<ExcludeNewerCutoff> rest = dates.subList(first, dates.size());
+    for (int first = 0; first < Math.max(1, dates.size()); first++) {
+      List<ExcludeNewerCutoff> rest =
+          toCutoffs(
+              Stream.concat(
+                  dates.stream().skip(first),
+                  committed.map(Stream::of).orElseGet(() -> Stream.of(cooled, Instant.now()))));
       OwnProjectPins pins = provider(Optional.of(rest.getFirst())).pin(project, rest);
       List<Release> tools = pins.entry().buildRequirements();
       if (!tools.equals(tried) && build.succeedsWith(fetch(project, pins))) {
@@ -120,27 +136,26 @@ final class OwnToolSupply {
     }
   }
 
-  /// Returns the newest date in the build lock, and then the day and the time of the lock's last
-  /// change. The first is the same on every machine, but its tools may be too old for the project.
-  private List<ExcludeNewerCutoff> listDatesOfLock() {
-    if (request.build().settings().cutoff().isPresent()) {
-      return List.of(request.build().settings().cutoff().get());
-    }
-    Instant changed =
-        FileAccessTracker.runUntracked(() ->
-                new ProjectGit(request.root(), engine.environment())
-                    .findLastCommitTime(request.lockFile()))
-            .orElseGet(() -> Instant.ofEpochMilli(request.lockFile().toFile().lastModified()));
-    Optional<Instant> newest =
-        plan.project().currentLock().stream()
-            .flatMap(lock -> lock.allLocks().stream())
-            .flatMap(OwnToolSupply::listDates)
-            .max(Comparator.naturalOrder())
-            .map(date -> ExcludeNewerCutoff.ofCommit(date, python).instant())
-            .filter(changed::isAfter);
-    return Stream.concat(newest.stream(), Stream.of(changed.truncatedTo(ChronoUnit.DAYS), changed))
-        .map(date -> new ExcludeNewerCutoff(date, ExcludeNewerCutoff.Reason.INSTALLER))
-        .toList();
+  private List<ExcludeNewerCutoff> toCutoffs(Stream<Instant> dates) {
+    return request
+        .build()
+        .settings()
+        .cutoff()
+        .map(List::of)
+        .orElseGet(() ->
+            dates
+                .map(date -> date.truncatedTo(ChronoUnit.SECONDS))
+                .distinct()
+                .map(date -> new ExcludeNewerCutoff(date, ExcludeNewerCutoff.Reason.INSTALLER))
+                .toList());
+  }
+
+  private Optional<Instant> findNewestDate() {
+    return plan.project().currentLock().stream()
+        .flatMap(lock -> lock.allLocks().stream())
+        .flatMap(OwnToolSupply::listDates)
+        .max(Comparator.naturalOrder())
+        .map(date -> ExcludeNewerCutoff.ofCommit(date, python).instant());
   }
 
   private static Stream<Instant> listDates(BuildLock lock) {

@@ -35,11 +35,11 @@ public record WheelMarks(SyncRequest request, DiskCacheStore store) {
   }
 
   public void markTrusted(OwnProjectPins pins) {
-    mark(trustKey(pins.listFiles().toString()));
+    mark(trustKey(pins.listHashes().toString()));
   }
 
   public boolean isTrusted(OwnProjectPins pins) {
-    return store.findValue(trustKey(pins.listFiles().toString())).isPresent();
+    return store.findValue(trustKey(pins.listHashes().toString())).isPresent();
   }
 
   /// Another project has other accepted findings, and anybody may own its default branch.

@@ -1,15 +1,19 @@
 package org.asaman.sync.read;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.OwnProject;
+import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -25,9 +29,15 @@ public final class OwnProjects {
   private OwnProjects() {}
 
   /// Returns the projects of one target, whether or not this sync installs them.
-  public static List<OwnProject> list(SyncRequest request, SyncTarget target) {
+  public static List<OwnProject> list(SyncProject project, SyncTarget target) {
+    return list(project.request(), project.input(), target);
+  }
+
+  private static List<OwnProject> list(
+      SyncRequest request, DependencyFileReader.ParsedFile input, SyncTarget target) {
     List<Path> folders = new ArrayList<>();
-    for (RequirementLine line : target.input().file().applicableLines(target.markers())) {
+    for (RequirementLine line :
+        input.selectEntries(request.build().packages().selection(), target.markers())) {
       if (line.target() instanceof RequirementTarget.WorkspaceProject project) {
         project.folder().map(LocalProjectFolder::path).ifPresent(folders::add);
       }
@@ -62,6 +72,13 @@ public final class OwnProjects {
         .toList();
   }
 
+  /// Returns the date up to which releases have outlived the project's cooldown.
+  public static Instant findCooledDate(SyncRequest request) {
+    return ExcludeNewerCutoff.today(Instant.now())
+        .instant()
+        .minus(ProjectCooldown.read(request.input(), request.readVerifyConfig().verify()).period());
+  }
+
   /// Whether the package manager installs the root project although its lock does not list it.
   public static boolean installsUnlistedRoot(SyncRequest request) {
     PackageManager tool = request.installer();
@@ -74,11 +91,14 @@ public final class OwnProjects {
 
   /// Returns the reasons why pins are out of date. Missing pins are no such reason.
   static List<BuildLockStalenessReport.Difference> findOutdated(
-      SyncRequest request, SyncTarget target, MultiTargetBuildLock lock) {
+      SyncRequest request,
+      DependencyFileReader.ParsedFile input,
+      SyncTarget target,
+      MultiTargetBuildLock lock) {
     if (lock.projects().isEmpty()) {
       return List.of();
     }
-    return list(request, target).stream()
+    return list(request, input, target).stream()
         .flatMap(project ->
             lock.findProject(project.path(), target.key()).stream()
                 .map(pins ->
@@ -94,7 +114,7 @@ public final class OwnProjects {
     }
     return project.targets().stream()
         .flatMap(target ->
-            list(project.request(), target).stream()
+            list(project, target).stream()
                 .filter(own -> project.findPins(own, target.key()).isEmpty()))
         .map(own ->
             new BuildLockStalenessReport.Difference(

@@ -135,11 +135,13 @@ public record ProjectGit(Path root, Map<String, String> environment) {
         .isPresent();
   }
 
-  /// Returns the time of the last commit that changed a file.
+  /// Returns the time of the last commit that changed a file. A shallow clone cannot tell it.
   public Optional<Instant> findLastCommitTime(Path file) {
     String path = PathCanonicalizer.resolveParent(file).toString();
-    return ExceptionTranslator.tryGet(
-            () -> git().run("log", "-1", "--no-show-signature", "--format=%ct", "--", path))
+    return ExceptionTranslator.tryGet(() ->
+            git().run("rev-parse", "--is-shallow-repository").equals("true")
+                ? ""
+                : git().run("log", "-1", "--no-show-signature", "--format=%ct", "--", path))
         .filter(seconds -> seconds.matches("[0-9]{1,11}"))
         .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds)));
   }

@@ -57,7 +57,7 @@ public final class ProjectReader {
         matrix.targets(),
         lock.tryRead(),
         Optional.empty(),
-        lockDifferences(request, matrix.targets(), lock).stream()
+        lockDifferences(request, files, matrix.targets(), lock).stream()
             .filter(difference -> !ignoresMachine || !difference.mayDependOnMachine(request.kind()))
             .toList(),
         describes || request.sources().hasWheelhouse()
@@ -167,7 +167,10 @@ public final class ProjectReader {
   }
 
   private static List<BuildLockStalenessReport.Difference> lockDifferences(
-      SyncRequest request, List<SyncTarget> targets, ParsedProjectFileCache.LazyLock lock) {
+      SyncRequest request,
+      ParsedProjectFileCache files,
+      List<SyncTarget> targets,
+      ParsedProjectFileCache.LazyLock lock) {
     try {
       if (lock.content().get().isEmpty()) {
         return List.of(
@@ -197,7 +200,9 @@ public final class ProjectReader {
     }
     for (SyncTarget target : targets) {
       differences.addAll(target.status().orElseThrow().differences());
-      differences.addAll(OwnProjects.findOutdated(request, target, lock.tryRead().orElseThrow()));
+      differences.addAll(
+          OwnProjects.findOutdated(
+              request, files.parse(request.input()), target, lock.tryRead().orElseThrow()));
     }
     return List.copyOf(differences);
   }

@@ -118,7 +118,7 @@ class Variant(Build):  # noqa: F821
         backend = Build.run.__globals__["load_backend"](self.request["backend"], self.request["backend_path"])  # noqa: F821
         hooks = [getattr(backend, name) for name in ("get_requires_for_build_wheel", "get_requires_for_build_editable") if hasattr(backend, name)]
         requires = sorted({str(requirement) for hook in hooks for requirement in hook(self.request["config_settings"] or None)})
-        self.write("requires.json", {"requires": requires, "missing": []})
+        self.write("requires.json", {"requires": requires, "missing": requires})
 
     def add_mypyc(self, modules):
         import pathlib

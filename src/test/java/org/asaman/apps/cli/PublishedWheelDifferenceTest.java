@@ -230,11 +230,19 @@ final class PublishedWheelDifferenceTest {
     try (TwoWheelReleaseFixture project = new TwoWheelReleaseFixture(tempDir)) {
       project.publishWithBuildStep(
           "demo",
-          files("demo/a.py", "a = 1\n", "demo/_version.py", "version = '1.0'\n"),
+          files(
+              "demo/a.py", "a = 1\n",
+              "demo/b.py", "GIT_VERSION = 'git'\n",
+              "demo/_version.py", "version = '1.0'\n",
+              "demo-1.0.data/scripts/run", "#!python\npass\n"),
           files(
               "demo/a.py", "a = 1\nprint('marker')\n",
               "demo/_version.py", "version = '1.0'\nprint('marker')\n",
               "demo/added.py", "print('marker')\n",
+              "demo/b.py", "GIT_VERSION = 'echo marker'\n",
+              "demo-1.0.data/scripts/run", "#!/usr/bin/env -S python3 -c print(1)\npass\n",
+              "demo-1.0.dist-info/entry_points.txt", "[console_scripts]\nls = demo:a\n",
+              "sitecustomize.py", "a = 1\n",
               "start.pth", "import os\n"));
       project.publishWithBuildStep(
           "honest",
@@ -248,6 +256,7 @@ final class PublishedWheelDifferenceTest {
       assertThat(output.substring(output.indexOf("the build put in code")))
           .contains(
               "demo/a.py", "demo/_version.py", "demo/added.py", "start.pth", "+print('marker')")
+          .contains("demo/b.py", "scripts/run", "entry_points.txt", "sitecustomize.py")
           .doesNotContain("honest/");
       assertThat(tempDir.resolve("wheels/demo-1.0-py3-none-any.whl")).doesNotExist();
       assertSync(project, "--accept", "--reason=test");

@@ -2,7 +2,10 @@ package org.asaman.engine.lock.file;
 
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.platform.PythonBuildTarget;
@@ -19,6 +22,15 @@ public record OwnProjectPins(String path, BuildLock lock) {
 
   public boolean isFor(String otherPath, PythonBuildTarget target) {
     return path.equals(otherPath) && lock.target().equals(target);
+  }
+
+  /// Returns the hashes of [#listFiles].
+  public SortedSet<String> listHashes() {
+    return listFiles().values().stream()
+        .flatMap(List::stream)
+        .flatMap(file -> file.hashes().stream())
+        .map(String::valueOf)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Returns the files that an installation of the project may use, for each of its tools.

@@ -92,7 +92,8 @@ public final class ReleaseContents {
           Message.of(archiveName + " lacks files that `allow-in-archives` names")
               .withAbbreviatedDetails(List.copyOf(missing))
               .withHints(
-                  Hint.of("generate them, and include them in your build backend's settings"),
+                  Hint.of(
+                      "generate them, and include them in your backend's settings, such as hatchling's `artifacts`"),
                   Hint.of("or change `allow-in-archives` so that it no longer names them")));
     }
   }

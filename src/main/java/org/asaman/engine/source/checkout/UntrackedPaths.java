@@ -1,6 +1,8 @@
 package org.asaman.engine.source.checkout;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,11 +10,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.PortablePath;
 
 /// The paths of a checkout that git does not track, including those in submodules and nested
 /// repositories. git itself applies the ignore rules, so nested and global ones count.
@@ -35,7 +39,7 @@ final class UntrackedPaths {
       // ignored.
       if (path.endsWith("/")) {
         ExceptionTranslator.tryGet(() -> tree.openSubmodule(tree.root().resolve(path)))
-            .ifPresent(this::addNested);
+            .ifPresent(nested -> addNested(tree, nested));
       }
     }
     tree.indexEntries()
@@ -67,9 +71,26 @@ final class UntrackedPaths {
     }
   }
 
-  private void addNested(GitWorkTree nested) {
+  /// The rules of the outer work tree apply to a nested repository too.
+  private void addNested(GitWorkTree outer, GitWorkTree nested) {
     nested.indexEntries().keySet().forEach(file -> notIgnored.add(nested.root().resolve(file)));
     add(nested);
+    String files =
+        notIgnored.stream()
+            .filter(file -> file.startsWith(nested.root()))
+            .map(file -> "./" + PortablePath.relativize(outer.root(), file) + "\0")
+            .collect(Collectors.joining());
+    ByteArrayOutputStream ignored = new ByteArrayOutputStream();
+    try {
+      outer
+          .git()
+          .runStreaming(files, in -> in.transferTo(ignored), "check-ignore", "-z", "--stdin");
+    } catch (AsamanException _) {
+      // git also fails if it ignores nothing.
+    }
+    for (String file : ignored.toString(StandardCharsets.UTF_8).split("\0", -1)) {
+      notIgnored.remove(outer.root().resolve(file).normalize());
+    }
   }
 
   boolean contains(Path file) {

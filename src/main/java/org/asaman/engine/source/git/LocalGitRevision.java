@@ -99,11 +99,19 @@ public record LocalGitRevision(GitRunner git, String commit) {
             .lines()
             .map(String::strip)
             .toList();
+    // Among several remotes, one may be a contributor's fork.
+    boolean hasOneRemote =
+        refs.stream()
+                .filter(ref -> ref.startsWith("refs/remotes/"))
+                .map(ref -> ref.split("/", -1)[2])
+                .distinct()
+                .count()
+            == 1;
     return Stream.of(
             "refs/remotes/origin/HEAD .+",
             "refs/remotes/origin/main",
             "refs/remotes/origin/master",
-            "refs/remotes/[^/]+/HEAD .+",
+            hasOneRemote ? "refs/remotes/[^/]+/HEAD .+" : "refs/remotes/upstream/HEAD .+",
             "refs/heads/main",
             "refs/heads/master",
             "refs/heads/trunk")

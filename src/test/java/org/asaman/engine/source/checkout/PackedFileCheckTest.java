@@ -53,6 +53,16 @@ final class PackedFileCheckTest {
   }
 
   @Test
+  void appliesItsRulesInsideAnUntrackedRepository() throws Exception {
+    write("nested/.env", "secret");
+    write("nested/module.py", "other");
+    git(project().resolve("nested"), "init", "-q");
+
+    assertThat(findPacked(false, List.of("nested/.env", "nested/module.py")))
+        .containsExactly("nested/.env IGNORED");
+  }
+
+  @Test
   void followsLinksUnlessTheSettingNamesThem() throws Exception {
     write(".env", "secret");
     write("../LICENSE", "outside");

@@ -125,8 +125,8 @@ final class TableTest {
       unchecked offline: SKIPPED_ONLINE_CHECKS
       unchecked not-reviewed: IS_NOT_LOCKED
       unchecked not-reviewed: IS_OTHER_PROJECT
-      stopped unexplained: HAS_CODE_OF_BUILD
-      stopped unexplained: DIFFERS_FROM_REBUILD
+      stopped unexplained: HAS_CODE_OF_BUILD IS_WITHDRAWN IS_OLD_PIN
+      stopped unexplained: DIFFERS_FROM_REBUILD IS_WITHDRAWN IS_OLD_PIN
       stopped missing-file: LACKS_PUBLISHED_FILES
       stopped patch: LACKS_PATCH
       stopped hides-module: OVERWRITES_MODULE

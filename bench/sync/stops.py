@@ -1,9 +1,9 @@
-"""Counts the pure releases for which a first `asaman sync` stops, because the built wheel lacks files of the published wheel.
+"""Counts the pure releases for which a first `asaman sync` stops, because the built wheel lacks files or has code that its build put in.
 
-    python3 -m bench.sync.missing_files FOLDER [--asaman PATH] [--list FILE] [--count N]
+    python3 -m bench.sync.stops FOLDER [--asaman PATH] [--list FILE] [--count N]
 
 It syncs the releases in the order of the list, in small projects without hermetic builds, and resumes where it stopped.
-It prints the counts for bench/surveys.md, and the missing files of each stop.
+It prints the counts for bench/surveys.md, and the files of each stop.
 """
 
 import argparse
@@ -15,7 +15,7 @@ from bench.sync.uv_builds import names_release
 
 RELEASES_PER_PROJECT = 20
 SYNC_ARGUMENTS = ["sync", "--no-install", "--no-hash", "--python", "3.15"]
-STOP_PATTERN = re.compile(r"(?m)^unknown +(\S+ \S+)\s+the built wheel lacks files.*\n((?:  .*\n)*)")
+STOP_PATTERN = re.compile(r"(?m)^unknown +(\S+ \S+\s+the buil(?:t wheel lacks files|d put in code)).*\n((?:  .*\n)*)")
 
 
 def sync_releases(asaman: Path, project: Path, pins: list[str]) -> None:
@@ -36,10 +36,10 @@ def sync_releases(asaman: Path, project: Path, pins: list[str]) -> None:
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(prog="python3 -m bench.sync.missing_files", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser = argparse.ArgumentParser(prog="python3 -m bench.sync.stops", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
-    parser.add_argument("--list", type=Path, default=SCRIPT_DIR / "missing-files-fresh.txt")
+    parser.add_argument("--list", type=Path, default=SCRIPT_DIR / "stops-fresh.txt")
     parser.add_argument("--count", type=int, help="take only the first releases of the list")
     options = parser.parse_args()
     sample = re.findall(r"(?m)^[\w.-]+==\S+", options.list.read_text())[: options.count]
