@@ -60,7 +60,8 @@ def make_published_wheel(name, version):
 
     The wheel contains one main module, which sets `ORIGIN = 'published'`. A wheel built from source sets `ORIGIN = 'ours'` instead.
     """
-    files = {f"{name}.py": "ORIGIN = 'published'\n"} | ({"test_web.py": ""} if name == "web" else {})
+    files = {f"{name}.py": "ORIGIN = 'published'\n", f"{name}-{version}.data/scripts/{name}": "#!python\npass\n"}
+    files |= {"test_web.py": ""} if name == "web" else {}
     return make_wheel(name, version, files, "Requires-Dist: member\n" if name == "wrapper" else "")
 
 

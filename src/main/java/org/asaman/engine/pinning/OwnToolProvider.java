@@ -46,6 +46,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Pins and downloads the build tools of the user's own projects. It builds no such project, as uv
 /// does that when a sync installs it.
@@ -113,7 +114,9 @@ public record OwnToolProvider(
   /// build script may need this machine.
   private List<String> askBackend(OwnProject project, BuildRequirementProvider provider)
       throws InterruptedException {
-    Optional<SourcePackage> source = ExceptionTranslator.tryGet(() -> readSource(project));
+    // An edit of a module does not outdate the pins.
+    Optional<SourcePackage> source =
+        FileAccessTracker.runUntracked(() -> ExceptionTranslator.tryGet(() -> readSource(project)));
     if (source.isEmpty()) {
       return List.of();
     }

@@ -64,7 +64,7 @@ public record BranchWheelRebuilds(
         }
       }
     }
-    return stops;
+    return List.copyOf(stops);
   }
 
   private void requireShortBuilds(SyncPlan plan, BuildPlanner planner) throws InterruptedException {

@@ -162,7 +162,10 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
 
   private boolean isChanged(
       String path, ComparedWheel built, FileTree published, WheelSourceFiles sources) {
-    if (built.files().hasSameLines(published, path)) {
+    if (built.files().hasSameLines(published, path)
+        || sources.findOriginals(path, built.files()).stream()
+            .anyMatch(
+                original -> ("/" + original).matches("(/src|/lib)?/" + Pattern.quote(path)))) {
       return false;
     }
     List<String> originals = sources.findOriginalsOfAnyName(path, published);

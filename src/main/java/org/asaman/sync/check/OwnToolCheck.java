@@ -44,7 +44,9 @@ public record OwnToolCheck(SyncProject project, BuildPlanner planner) {
         .toList();
   }
 
-  /// @param isNew whether a yanked release stops the run, instead of causing a warning
+  /// Returns the stops.
+  ///
+  /// @param isNew whether a yanked or young release stops the run
   public List<WheelVerificationResult> run(
       List<OwnProjectPins> projects, Predicate<OwnProjectPins> isNew) {
     if (projects.isEmpty()) {

@@ -80,7 +80,7 @@ final class WheelSourceFiles implements AutoCloseable {
   /// Like [#findOriginals], but the build may have renamed the file.
   List<String> findOriginalsOfAnyName(String path, FileTree wheel) {
     List<String> originals = findOriginals(path, wheel);
-    return originals.isEmpty()
+    return originals.isEmpty() && wheel.fingerprint(path).size() > 0
         ? sdist().paths().stream().filter(own -> hasSameLines(own, path, wheel)).toList()
         : originals;
   }
