@@ -152,9 +152,11 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
         .filter(line -> !line.isBlank());
   }
 
+  /// A build may copy a source file to another name, unless Python then runs it at every start.
   private boolean isAdded(String path, ComparedWheel built, WheelSourceFiles sources) {
     return sources.findOriginals(path, built.files()).isEmpty()
         && !sources.isAddedByPatch(path, built.files())
+        && (sources.isGenerated(path, built.files()) || FileKind.runsAtPythonStartup(path))
         && !isSameCode(path, built, Optional.of(new byte[0]))
         && !statesOnlyVersion(built.files(), path)
         && built.findHarmlessType(path).isEmpty();
@@ -170,7 +172,10 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
     }
     List<String> originals = sources.findOriginalsOfAnyName(path, published);
     if (originals.isEmpty()) {
-      boolean isKnown = statesOnlyVersion(published, path) || FileKind.runsAtPythonStartup(path);
+      boolean isKnown =
+          FileKind.runsAtPythonStartup(path)
+              || (statesOnlyVersion(published, path)
+                  && !PythonCode.isSame(published.readBytes(path), Optional.of(new byte[0])));
       return isKnown
           && !isSameCode(path, built, published.readBytes(path))
           && isAdded(path, built, sources);

@@ -17,10 +17,12 @@ class SuspiciousFileExcerptLoaderTest {
   @TempDir Path tempDir;
 
   private List<VerificationFinding> loadFindingsWithExcerpts(String... names) {
+    return loadFindings(FindingType.INSTALLED_CHANGED, names);
+  }
+
+  private List<VerificationFinding> loadFindings(FindingType type, String... names) {
     return SuspiciousFileExcerptLoader.attachExcerptsFromEnvironment(
-        Stream.of(names)
-            .map(name -> VerificationFinding.of(FindingType.INSTALLED_STRAY, name))
-            .toList(),
+        Stream.of(names).map(name -> VerificationFinding.of(type, name)).toList(),
         tempDir,
         tempDir);
   }
@@ -37,6 +39,17 @@ class SuspiciousFileExcerptLoaderTest {
     assertThat(findings.get(1).excerpt())
         .contains(new FileTextExcerpt(List.of("x".repeat(65_536)), true));
     assertThat(findings.getLast().excerpt()).contains(new FileTextExcerpt(List.of(), true));
+  }
+
+  @Test
+  void quotesAStrayFileOnlyIfPythonRunsItAtStartup() throws IOException {
+    Files.writeString(tempDir.resolve("settings.py"), "PASSWORD = 1");
+    Files.writeString(tempDir.resolve("hook.pth"), "import os");
+
+    assertThat(loadFindings(FindingType.INSTALLED_STRAY, "settings.py", "hook.pth"))
+        .filteredOn(finding -> finding.excerpt().isPresent())
+        .map(VerificationFinding::path)
+        .containsExactly("hook.pth");
   }
 
   @Test
