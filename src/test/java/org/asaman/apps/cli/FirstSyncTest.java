@@ -44,9 +44,11 @@ final class FirstSyncTest {
   /// @param backendCode Python code that the sdist's build backend runs before building Publishes a
   ///   wheel, and an sdist that has the wheel's module.
   private String publishRelease(String name, String backendCode) {
+    String module = "# " + name + "-1.0-py3-none-any.whl\n";
     SdistBuilder sdist =
         new SdistBuilder(name, "1.0")
-            .file(name + ".py", "# " + name + "-1.0-py3-none-any.whl\n")
+            .file(name + ".py", module)
+            .file("module.py", module)
             .appendToBackend(backendCode);
     return formatPinnedRequirement(
         name, fixture.publishSdist(sdist, name, "1.0"), fixture.publishWheel(name, "1.0"));

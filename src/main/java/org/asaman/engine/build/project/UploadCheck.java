@@ -40,7 +40,7 @@ record UploadCheck(String fileName, SourceTree members, DiskCacheStore store) {
           !version.get().equals(version.get().withoutLocal()),
           "the public index refuses the local version " + version.get(),
           Hint.of("if the version comes from git, commit your changes and tag the commit"),
-          Hint.of("for an index that takes local versions, build without `--release`"));
+          Hint.of("for an index that takes local versions, run a plain `asaman build .`"));
     }
     requireNoLfsPointer();
     if (files.isPresent()) {

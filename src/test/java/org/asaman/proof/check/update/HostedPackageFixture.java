@@ -105,11 +105,11 @@ public final class HostedPackageFixture implements AutoCloseable {
       this.version = version;
       files.putAll(new SdistBuilder("demo", version).files());
       files.remove("PKG-INFO");
-      // A build must have every module of the published wheel, or a sync stops.
+      // A build must have the modules of the published wheel, or a sync stops.
       files.computeIfPresent(
           "backend/own.py",
           (_, code) ->
-              code.replace("files = {", "files = {'module.py': open('module.py').read(),"));
+              code.replace("open(\"module.py\")", "open('demo.py')").replace("files = {", "files = {'module.py': open('module.py').read(),"));
       files.merge(
           "pyproject.toml",
           "[project]\nname = 'demo'\nversion = '" + version + "'\n",
