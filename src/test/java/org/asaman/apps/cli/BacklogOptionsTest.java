@@ -60,8 +60,9 @@ final class BacklogOptionsTest {
 
   /// Requires a second package, whose sdist equals its commit.
   private void requireHonestPackage() throws Exception {
+    String module = "# honest-1.0-py3-none-any.whl\n";
     SdistBuilder builder =
-        new SdistBuilder("honest", "1.0").file("honest.py", "# honest-1.0-py3-none-any.whl\n");
+        new SdistBuilder("honest", "1.0").file("honest.py", module).file("module.py", module);
     builder.file(
         "pyproject.toml",
         builder.files().get("pyproject.toml") + "[project]\nname = 'honest'\nversion = '1.0'\n");

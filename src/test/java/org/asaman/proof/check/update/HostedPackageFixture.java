@@ -109,7 +109,8 @@ public final class HostedPackageFixture implements AutoCloseable {
       files.computeIfPresent(
           "backend/own.py",
           (_, code) ->
-              code.replace("open(\"module.py\")", "open('demo.py')").replace("files = {", "files = {'module.py': open('module.py').read(),"));
+              code.replace("open(\"module.py\")", "open('demo.py')")
+                  .replace("files = {", "files = {'module.py': open('module.py').read(),"));
       files.merge(
           "pyproject.toml",
           "[project]\nname = 'demo'\nversion = '" + version + "'\n",
