@@ -452,7 +452,7 @@ final class CheckCommentsTest {
     assertExitCode(0, project.verifyChange(), "1 passed");
 
     old.delete();
-    assertExitCode(1, project.verifyChange(), "module.py has a line that is not in the commit");
+    assertExitCode(1, project.verifyChange(), "module.py is not in the commit");
   }
 
   @Test
