@@ -23,8 +23,8 @@ final class SyncWarningsTest {
       quoteCharacter = '"',
       textBlock =
           """
-          no-build-package = ['absent', 'Demo']   | --jobs=1            | true
-          no-build-package = ['absent', 'Demo']   | --only-binary=demo  | false
+          no-build-isolation-package = ['absent', 'Demo'] | --jobs=1    | true
+          no-build-isolation-package = ['Demo']   | --only-binary=demo  | false
           no-build-isolation-package = ['absent'] | --jobs=1            | false
           index = [{ name = 'a', url = 'file:///a', explicit = true, exclude-newer = false }] | --jobs=1 | true
           index = [{ name = 'a', url = 'file:///a', explicit = true, exclude-newer-package = { b = false } }] | --jobs=1 | true
