@@ -42,9 +42,8 @@ public final class OwnProjects {
         project.folder().map(LocalProjectFolder::path).ifPresent(folders::add);
       }
     }
-    // Poetry needs no backend for a project that names none.
     if (installsUnlistedRoot(request)
-        && (request.installer() != PackageManager.POETRY
+        && (!request.installer().needsNoDefaultBackend()
             || PackageManagerConfigReader.readTomlIfExists(request.root().resolve("pyproject.toml"))
                 .filter(file -> file.has("build-system"))
                 .isPresent())) {
@@ -82,7 +81,7 @@ public final class OwnProjects {
   /// Whether the package manager installs the root project although its lock does not list it.
   public static boolean installsUnlistedRoot(SyncRequest request) {
     PackageManager tool = request.installer();
-    return (tool == PackageManager.POETRY || tool == PackageManager.PDM)
+    return tool.installsUnlistedRoot()
         && FirstPartyProjectDetector.readName(request.root()).isPresent()
         && tool.readPackageMode(
                 PackageManagerConfigReader.readToolTable(request.root(), tool.executableName()))
