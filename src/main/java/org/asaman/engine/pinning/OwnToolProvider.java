@@ -110,11 +110,11 @@ public record OwnToolProvider(
                 .toList());
   }
 
-  /// Returns the further requirements of the backend, or none if it gives no answer: the user's
-  /// build script may need this machine.
+  /// Asks the build backend, in the sandbox, what it needs beyond `build-system.requires`. Returns
+  /// an empty list if the backend fails there, as the user's build script may only work outside.
   private List<String> askBackend(OwnProject project, BuildRequirementProvider provider)
       throws InterruptedException {
-    // An edit of a module does not outdate the pins.
+    // Do not track these reads, or the next edit of any module would cause a full sync.
     Optional<SourcePackage> source =
         FileAccessTracker.runUntracked(() -> ExceptionTranslator.tryGet(() -> readSource(project)));
     if (source.isEmpty()) {

@@ -571,7 +571,7 @@ public final class WheelBuildService implements AutoCloseable {
 
   /// Returns the provider of the build tools of the user's own projects, for the Python of `plan`.
   ///
-  /// @param date the newest tools for building a tool that has no wheel
+  /// @param date the `--exclude-newer` date for building a tool that has no wheel
   public OwnToolProvider ownTools(
       BuildPlan plan,
       Path lockFile,

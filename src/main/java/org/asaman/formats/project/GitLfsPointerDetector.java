@@ -24,7 +24,7 @@ public final class GitLfsPointerDetector {
 
   private GitLfsPointerDetector() {}
 
-  /// Returns the pointers among the files of an archive, apart from test data.
+  /// Returns the paths of an archive whose files are Git LFS pointers. Skips test directories.
   ///
   /// @param reader returns the content of a file, unless it is larger than the given size
   public static List<String> findPointers(

@@ -79,8 +79,8 @@ public record OwnToolStep(WheelBuildService engine, BuildPlanner planner) {
             new MultiTargetBuildLock(lock.locks(), projects)));
   }
 
-  /// A failure need not end the sync, which may not install the project. If it does, it takes no
-  /// tool that is newer than the build lock.
+  /// Pins a project's tools, and only warns if that fails. The sync may not install the project,
+  /// and without pins it takes no tool that is newer than the build lock.
   private Optional<OwnProjectPins> tryPin(SyncPlan plan, SyncTarget target, OwnProject project)
       throws InterruptedException {
     ValueOrProblem<OwnProjectPins> pins =

@@ -157,7 +157,7 @@ public record BuiltWheelCheck(
     }
   }
 
-  /// The published wheel of a patched package would lack the patches.
+  /// Suggests the published wheel, unless the package has patches, which that wheel would lack.
   private static Message withOnlyBinaryHint(Message message, PlannedWheel planned) {
     return planned.patches().isEmpty()
         ? message.withHints(

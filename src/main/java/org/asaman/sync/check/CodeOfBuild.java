@@ -41,7 +41,9 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
   private static final Pattern NATIVE_SOURCE_PATTERN =
       Pattern.compile("(?is).*\\.(c|cc|cpp|cxx|pyx|rs|go|zig|f|f\\d\\d|s|cu)");
 
-  /// @param newLines the first lines that the published wheel's file lacks
+  /// A file that the build has changed or added.
+  ///
+  /// @param newLines its first lines that the published wheel's copy lacks, to show in the report
   record File(String sha256, List<String> newLines) {}
 
   /// Returns each such file by its installed path.
@@ -118,7 +120,8 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
         : isAdded(path, built, sources);
   }
 
-  /// A patch may add an entry point, and only a build can tell which.
+  /// Whether the built wheel has an entry point that neither the published wheel nor the source
+  /// declares. Returns false for a patched package, whose patch may add entry points.
   private static boolean hasUndeclaredEntryPoint(
       String path, FileTree built, FileTree published, WheelSourceFiles sources) {
     Function<FileTree, Optional<List<String>>> read =

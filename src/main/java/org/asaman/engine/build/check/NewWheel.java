@@ -85,7 +85,7 @@ public final class NewWheel {
             .filter(path -> path.endsWith(".py"))
             .collect(Collectors.toCollection(HashSet::new));
     if (built.pure()) {
-      // Such a module may fail to import, now that the directory is gone.
+      // A module that names the build directory may fail to import, as that directory is gone.
       BuildPathFinder.findIn(
               context.store().verifiedPath(built.digest()),
               BuildEnvironmentVariables.buildDirectory(built.release()))

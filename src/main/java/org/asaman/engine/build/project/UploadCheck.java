@@ -50,7 +50,8 @@ record UploadCheck(String fileName, SourceTree members, DiskCacheStore store) {
     }
   }
 
-  /// A backend may fall back to version 0, with or without a history.
+  /// Whether the version depends on git's history. Version 0 counts too, as backends fall back to
+  /// it when they find no tag.
   private boolean isFromGit(Version version, ValueOrProblem.Step<Optional<String>> nameWithoutGit)
       throws InterruptedException {
     return version.equals(Version.parse("0"))

@@ -75,8 +75,9 @@ record GitWorkTree(
         operatingSystem);
   }
 
-  /// A `.git` file or link in a stranger's archive could name any repository on this machine. A
-  /// linked work tree is named by its repository, and a separate git directory has no other tree.
+  /// Whether the repository that `.git` names belongs to this directory. In a stranger's archive,
+  /// `.git` could name any repository on this machine. A repository outside the directory counts
+  /// only if it lists the directory as a work tree, or if it has no work tree of its own.
   private static boolean belongsTo(Path root, GitRunner git) throws IOException {
     List<String> answers = git.run("rev-parse", "--git-dir", "--git-common-dir").lines().toList();
     Path own = root.resolve(answers.getFirst()).toRealPath();

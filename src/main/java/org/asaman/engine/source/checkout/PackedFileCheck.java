@@ -30,7 +30,8 @@ import org.asaman.formats.requirements.PortablePath;
 ///
 /// It compares the contents of the archive with the files that the build could read. So it works
 /// with any backend, and finds a file under any name. It cannot find a file that the build has
-/// changed or embedded in another, so the build of a release does not see those that it [#hides].
+/// changed or embedded in another, so a release also keeps ignored files from its build: see
+/// [#hides].
 public final class PackedFileCheck {
   /// A file of this size may be just a line break, which does not tell where it came from.
   private static final int MAX_BLANK_BYTES = 2;
