@@ -21,7 +21,8 @@ import org.asaman.sync.update.SyncRevision;
 record BranchChanges(String branch, List<PlannedWheel> wheels, List<OwnProjectPins> ownTools) {
   private static final BranchChanges NONE = new BranchChanges("", List.of(), List.of());
 
-  /// Finds none with `--no-build`, or if the checkout knows no default branch.
+  /// Finds none with `--no-build`. If the checkout knows no default branch, it finds only the pins
+  /// that this sync has added.
   ///
   /// @param python the Python of the environment to install into. Wheels for others do not run here
   static BranchChanges find(SyncPlan plan, Optional<LockedInterpreter> python, WheelMarks marks) {
@@ -46,7 +47,7 @@ record BranchChanges(String branch, List<PlannedWheel> wheels, List<OwnProjectPi
     Optional<SyncRevision> base =
         ref.flatMap(name -> SyncRevision.of(name, project, marks.store()));
     if (base.isEmpty()) {
-      return NONE;
+      return new BranchChanges("", List.of(), OwnToolCheck.findNew(ownTools, project::committedLock));
     }
     // The marks outlast the default branch, which moves on while the user works on an older one.
     Map<Boolean, List<PlannedWheel>> byNovelty =
