@@ -47,7 +47,8 @@ record BranchChanges(String branch, List<PlannedWheel> wheels, List<OwnProjectPi
     Optional<SyncRevision> base =
         ref.flatMap(name -> SyncRevision.of(name, project, marks.store()));
     if (base.isEmpty()) {
-      return new BranchChanges("", List.of(), OwnToolCheck.findNew(ownTools, project::committedLock));
+      return new BranchChanges(
+          "", List.of(), OwnToolCheck.findNew(ownTools, project::committedLock));
     }
     // The marks outlast the default branch, which moves on while the user works on an older one.
     Map<Boolean, List<PlannedWheel>> byNovelty =

@@ -84,8 +84,7 @@ record FileDownloadHandler(
     Optional<WheelName> wheel = WheelName.tryParse(file.filename());
     if (refusal.isEmpty()
         && failure != null
-        && failure.isUnseen()
-        && policy != UnverifiedWheelServingPolicy.WARN
+        && policy.checksFirst(failure)
         && wheel.isPresent()
         && !file.url().equals(WheelVerificationDatabase.LocallyBuiltWheel.PLACEHOLDER_URL)) {
       // The client gets exactly the bytes that were checked.

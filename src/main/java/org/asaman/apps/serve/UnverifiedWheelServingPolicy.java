@@ -26,6 +26,11 @@ public enum UnverifiedWheelServingPolicy {
     return this != WARN && (failure.differs() || (this == STRICT && file.isWheel()));
   }
 
+  /// Returns true if a download must wait for the quick check.
+  boolean checksFirst(UnverifiedWheelAndSdistFinder.Failure failure) {
+    return this != WARN && failure.isUnseen();
+  }
+
   /// Returns a sentence that explains this policy to users.
   public String description() {
     return switch (this) {

@@ -31,7 +31,9 @@ public abstract class LockFileAdapter {
   /// A behavior that only some package managers have. The method that tests for one explains it.
   enum Trait {
     HAS_DEFAULT_GROUPS,
+    INSTALLS_UNLISTED_ROOT,
     LOCK_IGNORED_BY_BUILDS,
+    NEEDS_NO_DEFAULT_BACKEND,
     PYLOCK_AS_MAIN_LOCK
   }
 
@@ -116,6 +118,16 @@ public abstract class LockFileAdapter {
   /// repository.
   public boolean isLockIgnoredByBuilds() {
     return traits.contains(Trait.LOCK_IGNORED_BY_BUILDS);
+  }
+
+  /// Whether the tool installs the root project, although its lock does not list it.
+  public boolean installsUnlistedRoot() {
+    return traits.contains(Trait.INSTALLS_UNLISTED_ROOT);
+  }
+
+  /// Whether the tool installs a project that has no `[build-system]` without a build backend.
+  public boolean needsNoDefaultBackend() {
+    return traits.contains(Trait.NEEDS_NO_DEFAULT_BACKEND);
   }
 
   /// Reads the package manager's section of a `pyproject.toml`, such as `[tool.poetry]`.

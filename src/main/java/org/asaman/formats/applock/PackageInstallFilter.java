@@ -96,14 +96,12 @@ public record PackageInstallFilter(
       DependencyFileReader.ParsedFile input,
       GroupAndExtraSelection buildSelection,
       Map<String, String> markers) {
-    List<RequirementLine> requirements =
-        input
-            .lock()
-            .map(lock ->
-                restrictToMembers(lock)
-                    .select(effectiveSelection(input, buildSelection), () -> markers))
-            .orElseGet(input::allEntries);
-    return requirements.stream().filter(requirement -> requirement.appliesTo(markers)).toList();
+    return new DependencyFileReader.ParsedFile(
+            input.file(),
+            input.lock().map(this::restrictToMembers),
+            input.requirements(),
+            input.problems())
+        .selectEntries(effectiveSelection(input, buildSelection), markers);
   }
 
   /// Returns a predicate that tests whether a requirement will be installed. Looks it up in

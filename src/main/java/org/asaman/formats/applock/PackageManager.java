@@ -116,16 +116,6 @@ public enum PackageManager {
         .or(() -> table.optionalString("package-type").map(type -> !type.equals("application")));
   }
 
-  /// Whether this tool installs the root project, although its lock does not list it.
-  public boolean installsUnlistedRoot() {
-    return this == POETRY || this == PDM;
-  }
-
-  /// Whether this tool installs a project that has no `[build-system]` without a build backend.
-  public boolean needsNoDefaultBackend() {
-    return this == POETRY;
-  }
-
   public Path lockIn(Path project) {
     return project.resolve(lockAdapter().lockName());
   }

@@ -22,7 +22,11 @@ final class PdmLockFileAdapter extends LockFileAdapter {
         Precedence.AFTER_REQUIREMENTS,
         List.of("pdm.toml"),
         "pdm sync",
-        Set.of(Trait.HAS_DEFAULT_GROUPS, Trait.LOCK_IGNORED_BY_BUILDS, Trait.PYLOCK_AS_MAIN_LOCK));
+        Set.of(
+            Trait.HAS_DEFAULT_GROUPS,
+            Trait.INSTALLS_UNLISTED_ROOT,
+            Trait.LOCK_IGNORED_BY_BUILDS,
+            Trait.PYLOCK_AS_MAIN_LOCK));
   }
 
   @Override

@@ -26,7 +26,11 @@ final class PoetryLockFileAdapter extends LockFileAdapter {
         Precedence.BEFORE_REQUIREMENTS,
         List.of("poetry.toml"),
         "poetry install",
-        Set.of(Trait.HAS_DEFAULT_GROUPS, Trait.LOCK_IGNORED_BY_BUILDS));
+        Set.of(
+            Trait.HAS_DEFAULT_GROUPS,
+            Trait.INSTALLS_UNLISTED_ROOT,
+            Trait.LOCK_IGNORED_BY_BUILDS,
+            Trait.NEEDS_NO_DEFAULT_BACKEND));
   }
 
   @Override

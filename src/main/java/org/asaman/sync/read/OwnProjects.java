@@ -43,7 +43,7 @@ public final class OwnProjects {
       }
     }
     if (installsUnlistedRoot(request)
-        && (!request.installer().needsNoDefaultBackend()
+        && (!request.installer().lockAdapter().needsNoDefaultBackend()
             || PackageManagerConfigReader.readTomlIfExists(request.root().resolve("pyproject.toml"))
                 .filter(file -> file.has("build-system"))
                 .isPresent())) {
@@ -81,7 +81,7 @@ public final class OwnProjects {
   /// Whether the package manager installs the root project although its lock does not list it.
   public static boolean installsUnlistedRoot(SyncRequest request) {
     PackageManager tool = request.installer();
-    return tool.installsUnlistedRoot()
+    return tool.lockAdapter().installsUnlistedRoot()
         && FirstPartyProjectDetector.readName(request.root()).isPresent()
         && tool.readPackageMode(
                 PackageManagerConfigReader.readToolTable(request.root(), tool.executableName()))

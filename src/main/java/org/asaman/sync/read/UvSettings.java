@@ -178,8 +178,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   /// Returns the URL of the service to ask, if `malware-check` is on.
   public Optional<String> malwareService() {
     List<TomlTableReader> tables = files.stream().map(file -> file.tableAt("audit")).toList();
-    UvSettings audit = new UvSettings(input, variables, tables);
-    if (!isUvProject() || !audit.isOn(text("UV_MALWARE_CHECK"), "malware-check")) {
+    if (!isUvProject() || !UvConfigFiles.isOn(text("UV_MALWARE_CHECK"), tables, "malware-check")) {
       return Optional.empty();
     }
     return text("UV_MALWARE_CHECK_URL")
@@ -192,7 +191,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
 
   public boolean hasPreview() {
     return isUvProject()
-        && (isOn(text("UV_PREVIEW"), "preview")
+        && (UvConfigFiles.isOn(text("UV_PREVIEW"), files, "preview")
             || variables.containsKey("UV_PREVIEW_FEATURES")
             || files.stream().anyMatch(file -> file.has("preview-features")));
   }
@@ -206,19 +205,12 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
 
   /// This setting also counts for the locks of other tools.
   public boolean compilesBytecode() {
-    return isOn(Optional.ofNullable(variables.get("UV_COMPILE_BYTECODE")), "compile-bytecode");
+    return UvConfigFiles.isOn(
+        Optional.ofNullable(variables.get("UV_COMPILE_BYTECODE")), files, "compile-bytecode");
   }
 
   private boolean isUvProject() {
     return PackageManager.UV.isProjectLock(input);
-  }
-
-  /// Whether a boolean setting is on. The environment variable's value, if present, overrides `key`
-  /// in the settings files.
-  private boolean isOn(Optional<String> variableValue, String key) {
-    Stream<Boolean> inFiles =
-        files.stream().filter(file -> file.has(key)).map(file -> file.isTrue(key));
-    return variableValue.map(UvConfigFiles::isTruthy).or(inFiles::findFirst).orElse(false);
   }
 
   private boolean isOn(String variable) {

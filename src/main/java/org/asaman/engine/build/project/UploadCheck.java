@@ -8,12 +8,13 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.source.checkout.LocalProjectCheckout;
 import org.asaman.engine.source.checkout.PackedFileCheck;
 import org.asaman.engine.source.checkout.ReleaseContents;
+import org.asaman.engine.source.sdist.PkgInfoReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.GitLfsPointerDetector;
-import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Refuses the sdist of a release that should not be uploaded. Its wheels are built from it.
@@ -26,7 +27,8 @@ record UploadCheck(String fileName, SourceTree members, DiskCacheStore store) {
       ValueOrProblem.Step<Optional<String>> nameWithoutGit,
       ProgressListener listener)
       throws InterruptedException {
-    Optional<Version> version = readVersion();
+    Optional<Version> version =
+        PkgInfoReader.readRelease(members, store, fileName).map(Release::version);
     if (version.isPresent()) {
       if (checkout.isShallowWithoutTag(version.get()) && isFromGit(version.get(), nameWithoutGit)) {
         throw AsamanException.usage(
@@ -56,14 +58,6 @@ record UploadCheck(String fileName, SourceTree members, DiskCacheStore store) {
       throws InterruptedException {
     return version.equals(Version.parse("0"))
         || !nameWithoutGit.run().equals(Optional.of(fileName));
-  }
-
-  private Optional<Version> readVersion() {
-    return members
-        .findFile("PKG-INFO")
-        .map(file -> PackageMetadataHeaders.parse(store.read(file)).values("Version"))
-        .flatMap(values -> values.stream().findFirst())
-        .flatMap(Version::tryParse);
   }
 
   private void requireNoLfsPointer() {

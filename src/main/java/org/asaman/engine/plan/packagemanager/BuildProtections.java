@@ -3,7 +3,6 @@ package org.asaman.engine.plan.packagemanager;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
@@ -23,28 +22,20 @@ public record BuildProtections(
 
   /// @param files uv's settings, in order of precedence
   static BuildProtections read(List<TomlTableReader> files, PackageManagerConfigReader settings) {
-    BiPredicate<String, String> isOn =
-        (variable, key) ->
-            settings
-                .environmentVariable(variable)
-                .map(UvConfigFiles::isTruthy)
-                .or(() ->
-                    files.stream()
-                        .filter(file -> file.has(key))
-                        .map(file -> file.isTrue(key))
-                        .findFirst())
-                .orElse(false);
     Stream<String> names =
         Stream.concat(
             settings.environmentVariable("UV_NO_BUILD_PACKAGE").stream()
                 .flatMap(text -> Stream.of(text.split("\\s+"))),
             files.stream().flatMap(file -> file.strings("no-build-package").stream()));
     return new BuildProtections(
-        isOn.test("UV_NO_BUILD", "no-build"),
+        UvConfigFiles.isOn(settings.environmentVariable("UV_NO_BUILD"), files, "no-build"),
         names
             .flatMap(name -> ProjectName.tryParse(name).stream())
             .collect(Collectors.toCollection(TreeSet::new)),
-        isOn.test("UV_REQUIRE_BUILD_HASHES", "require-build-hashes"));
+        UvConfigFiles.isOn(
+            settings.environmentVariable("UV_REQUIRE_BUILD_HASHES"),
+            files,
+            "require-build-hashes"));
   }
 
   /// Throws if the package may be built only in a sandbox. Call it for a build that has none.

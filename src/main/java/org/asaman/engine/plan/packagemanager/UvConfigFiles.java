@@ -144,6 +144,14 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
     return settings.environmentVariable(variable).filter(UvConfigFiles::isTruthy).isPresent();
   }
 
+  /// Whether a boolean setting of uv is on. The value of its environment variable overrides
+  /// `files`.
+  public static boolean isOn(Optional<String> variable, List<TomlTableReader> files, String key) {
+    Stream<Boolean> inFiles =
+        files.stream().filter(file -> file.has(key)).map(file -> file.isTrue(key));
+    return variable.map(UvConfigFiles::isTruthy).or(inFiles::findFirst).orElse(false);
+  }
+
   /// Returns true if uv interprets this value of an environment variable as true.
   public static boolean isTruthy(String value) {
     return value.matches("(?i)1|t|true|y|yes|on");

@@ -1,22 +1,19 @@
 package org.asaman.engine.source.checkout;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.requirements.PortablePath;
 
 /// The paths of a checkout that git does not track, including those in submodules and nested
 /// repositories. git itself applies the ignore rules, so nested and global ones count.
@@ -75,22 +72,8 @@ final class UntrackedPaths {
   private void addNested(GitWorkTree outer, GitWorkTree nested) {
     nested.indexEntries().keySet().forEach(file -> notIgnored.add(nested.root().resolve(file)));
     add(nested);
-    String files =
-        notIgnored.stream()
-            .filter(file -> file.startsWith(nested.root()))
-            .map(file -> "./" + PortablePath.relativize(outer.root(), file) + "\0")
-            .collect(Collectors.joining());
-    ByteArrayOutputStream ignored = new ByteArrayOutputStream();
-    try {
-      outer
-          .git()
-          .runStreaming(files, in -> in.transferTo(ignored), "check-ignore", "-z", "--stdin");
-    } catch (AsamanException _) {
-      // git also fails if it ignores nothing.
-    }
-    for (String file : ignored.toString(StandardCharsets.UTF_8).split("\0", -1)) {
-      notIgnored.remove(outer.root().resolve(file).normalize());
-    }
+    List<Path> files = notIgnored.stream().filter(file -> file.startsWith(nested.root())).toList();
+    notIgnored.removeAll(outer.git().findIgnored(files).keySet());
   }
 
   boolean contains(Path file) {

@@ -3,6 +3,7 @@ package org.asaman.engine.source.git;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -10,8 +11,10 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -192,6 +195,36 @@ public record GitRunner(
                   return "";
                 },
                 arguments));
+  }
+
+  /// Returns the untracked files that git ignores, each with its rule, such as `.gitignore:17`.
+  public Map<Path, String> findIgnored(Collection<Path> files) {
+    if (files.isEmpty()) {
+      return Map.of();
+    }
+    Map<String, Path> byName = new LinkedHashMap<>();
+    files.forEach(file -> byName.put(file.toAbsolutePath().normalize().toString(), file));
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    try {
+      runStreaming(
+          String.join("\0", byName.keySet()) + "\0",
+          in -> in.transferTo(output),
+          "check-ignore",
+          "-z",
+          "--verbose",
+          "--stdin");
+    } catch (AsamanException _) {
+      // git also fails if it ignores nothing, or if this is no repository.
+    }
+    // Each match has four fields: the file of the rule, its line, its pattern, and the path.
+    String[] fields = output.toString(UTF_8).split("\0");
+    Map<Path, String> rules = new LinkedHashMap<>();
+    for (int at = 0; at + 3 < fields.length; at += 4) {
+      if (!fields[at + 2].startsWith("!") && byName.containsKey(fields[at + 3])) {
+        rules.put(byName.get(fields[at + 3]), fields[at] + ":" + fields[at + 1]);
+      }
+    }
+    return Collections.unmodifiableMap(rules);
   }
 
   private static String readText(InputStream output) throws IOException {
