@@ -19,6 +19,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
+import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.proof.service.VerifyOptions;
 import org.asaman.proof.service.WheelVerificationService;
 import org.asaman.sync.build.BranchWheelRebuilds;
@@ -42,6 +43,7 @@ record GateStep(
     WheelBuildService engine,
     SyncLog log,
     UpdateStep updates,
+    TrustedBuilders.Connector builderConnector,
     List<String> command,
     Optional<LockedInterpreter> python) {
   /// Checks a plan that has all its wheels.
@@ -149,7 +151,11 @@ record GateStep(
           new WheelVerificationService(
                   engine,
                   VerifyOptions.forProject(
-                      engine.program(), build, plan.request().readVerifyConfig(), policy),
+                      engine.program(),
+                      build,
+                      plan.request().readVerifyConfig(),
+                      builderConnector,
+                      policy),
                   _ -> {})
               .checkPublishedWheels(
                   new WheelsFromAsamanSync(

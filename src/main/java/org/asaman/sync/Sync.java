@@ -18,6 +18,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.FetchStep;
@@ -63,6 +64,7 @@ import org.asaman.sync.write.WriteStep;
 /// @param checksAll whether to check the releases that were never compared with their commits
 public record Sync(
     WheelBuildService engine,
+    TrustedBuilders.Connector builderConnector,
     ProgressListener listener,
     Consumer<SyncChange> changes,
     boolean quiet,
@@ -90,7 +92,12 @@ public record Sync(
     try {
       GateStep gate =
           new GateStep(
-              engine, log, updates, command, target.map(env -> LockedInterpreter.of(env.python())));
+              engine,
+              log,
+              updates,
+              builderConnector,
+              command,
+              target.map(env -> LockedInterpreter.of(env.python())));
       plan =
           new SyncBuilder(engine, log, command, longBuilds, gate::run)
               .build(
@@ -189,7 +196,8 @@ public record Sync(
 
   /// Reads and plans a project. Throws if the plan needs what `--locked` or `--no-build` forbids,
   /// or what `--bundle` lacks.
-  static SyncPlan plan(SyncRequest request, WheelBuildService engine, ProgressListener listener)
+  public static SyncPlan plan(
+      SyncRequest request, WheelBuildService engine, ProgressListener listener)
       throws InterruptedException {
     BuildPlanner planner = engine.newPlanner(request.build(), listener);
     SyncProject project =

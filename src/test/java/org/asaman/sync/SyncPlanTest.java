@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.lock.file.LockfileCreatorCommand;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
@@ -88,7 +89,8 @@ final class SyncPlanTest {
             "asaman",
             TestPrerequisites.findUv(),
             System.getenv(),
-            WheelChecks.ALL)) {
+            WheelChecks.ALL,
+            RemoteBuildClient::connect)) {
       ProgressListener listener = WheelBuildService.deduplicateMessages(events::add);
       SyncRequest options =
           SyncRequest.of(

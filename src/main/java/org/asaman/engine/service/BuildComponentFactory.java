@@ -50,7 +50,7 @@ import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -92,7 +92,7 @@ import org.asaman.formats.wheel.WheelName;
 final class BuildComponentFactory {
   private final SharedBuildResources resources;
   private final BuildPlan plan;
-  private final Optional<RemoteBuildClient> remoteClient;
+  private final Optional<BuildServer> remoteClient;
   private final ProgressListener listener;
   private final DiskCacheStore store;
   private final TargetSystem system;
@@ -115,7 +115,7 @@ final class BuildComponentFactory {
   BuildComponentFactory(
       SharedBuildResources resources,
       BuildPlan plan,
-      Optional<RemoteBuildClient> remoteClient,
+      Optional<BuildServer> remoteClient,
       ProgressListener listener) {
     this(
         resources,
@@ -134,7 +134,7 @@ final class BuildComponentFactory {
       SharedBuildResources resources,
       BuildPlan plan,
       PackageIndexClients indexes,
-      Optional<RemoteBuildClient> remoteClient,
+      Optional<BuildServer> remoteClient,
       CachePolicy cachePolicy,
       ProgressListener listener) {
     this.resources = resources;

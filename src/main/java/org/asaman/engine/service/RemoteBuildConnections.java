@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.PipConfiguration;
@@ -20,10 +20,12 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// The connections to the remote execution and cache servers of one run. They are opened before any
 /// build starts.
 final class RemoteBuildConnections implements AutoCloseable {
-  private final List<RemoteBuildClient> clients = new ArrayList<>();
+  private final List<BuildServer> clients = new ArrayList<>();
+  private final BuildServer.Connector connector;
   private final ProgressListener listener;
 
-  private RemoteBuildConnections(ProgressListener listener) {
+  private RemoteBuildConnections(BuildServer.Connector connector, ProgressListener listener) {
+    this.connector = connector;
     this.listener = listener;
   }
 
@@ -31,12 +33,13 @@ final class RemoteBuildConnections implements AutoCloseable {
   ///
   /// @param cachePolicy whether the servers may return cached results instead of building again
   static RemoteBuildConnections open(
+      BuildServer.Connector connector,
       List<RemoteServerOptions.Server> servers,
       CachePolicy cachePolicy,
       SharedBuildResources resources,
       ProgressListener listener)
       throws InterruptedException {
-    RemoteBuildConnections connections = new RemoteBuildConnections(listener);
+    RemoteBuildConnections connections = new RemoteBuildConnections(connector, listener);
     try {
       for (RemoteServerOptions.Server server : servers) {
         connections.connect(server, cachePolicy, resources);
@@ -55,9 +58,9 @@ final class RemoteBuildConnections implements AutoCloseable {
       throws InterruptedException {
     try {
       clients.add(
-          RemoteBuildClient.connect(
+          connector.connect(
               withDefaultCaCertificates(server.connection(), resources.environment()),
-              new RemoteBuildClient.Usage(server.executes(), cachePolicy, server.jobs()),
+              new BuildServer.Usage(server.executes(), cachePolicy, server.jobs()),
               resources.program(),
               resources.store(),
               listener::warn));
@@ -86,11 +89,11 @@ final class RemoteBuildConnections implements AutoCloseable {
         : options;
   }
 
-  Optional<RemoteBuildClient> firstClient() {
+  Optional<BuildServer> firstClient() {
     return clients.stream().findFirst();
   }
 
-  List<RemoteBuildClient> clients() {
+  List<BuildServer> clients() {
     return List.copyOf(clients);
   }
 
@@ -98,7 +101,7 @@ final class RemoteBuildConnections implements AutoCloseable {
   /// have no effect.
   @Override
   public void close() {
-    for (RemoteBuildClient client : clients) {
+    for (BuildServer client : clients) {
       String transferSummary =
           String.format(
               Locale.ROOT,
@@ -112,7 +115,7 @@ final class RemoteBuildConnections implements AutoCloseable {
   }
 
   private void disconnect() {
-    clients.forEach(RemoteBuildClient::close);
+    clients.forEach(BuildServer::close);
     clients.clear();
   }
 }

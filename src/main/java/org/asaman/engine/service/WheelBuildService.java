@@ -33,7 +33,7 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -90,6 +90,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 public final class WheelBuildService implements AutoCloseable {
   private final SharedBuildResources resources;
   private final List<WheelCheckStage.Entry<?, ?>> wheelChecks;
+  private final BuildServer.Connector serverConnector;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
   private final ComputeOnceMap<Path, OfflineBundle> bundles = new ComputeOnceMap<>();
 
@@ -101,8 +102,10 @@ public final class WheelBuildService implements AutoCloseable {
       String program,
       Path uv,
       Map<String, String> environment,
-      List<WheelCheckStage.Entry<?, ?>> wheelChecks) {
+      List<WheelCheckStage.Entry<?, ?>> wheelChecks,
+      BuildServer.Connector serverConnector) {
     this.wheelChecks = wheelChecks;
+    this.serverConnector = serverConnector;
     this.resources =
         new SharedBuildResources(program, uv, DiskCacheStore.open(cacheFolder), environment);
   }
@@ -221,7 +224,7 @@ public final class WheelBuildService implements AutoCloseable {
       Optional<RemoteServerOptions.Server> server, BuildPlanner planner)
       throws InterruptedException {
     return RemoteBuildConnections.open(
-        server.stream().toList(), CachePolicy.USE, resources, planner.listener());
+        serverConnector, server.stream().toList(), CachePolicy.USE, resources, planner.listener());
   }
 
   private BuildComponentFactory newComponents(
@@ -351,8 +354,7 @@ public final class WheelBuildService implements AutoCloseable {
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<
-              VariedConditionsWheelRebuilder, List<RemoteBuildClient>, BuildCompletionCallback<T>>
+      BiFunction<VariedConditionsWheelRebuilder, List<BuildServer>, BuildCompletionCallback<T>>
           callbackFactory,
       ProgressListener progress)
       throws InterruptedException {
@@ -367,8 +369,7 @@ public final class WheelBuildService implements AutoCloseable {
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<
-              VariedConditionsWheelRebuilder, List<RemoteBuildClient>, BuildCompletionCallback<T>>
+      BiFunction<VariedConditionsWheelRebuilder, List<BuildServer>, BuildCompletionCallback<T>>
           callbackFactory,
       ProgressListener listener)
       throws InterruptedException {
@@ -390,7 +391,8 @@ public final class WheelBuildService implements AutoCloseable {
       requireSandbox(request);
     }
     try (RemoteBuildConnections connections =
-        RemoteBuildConnections.open(servers, CachePolicy.REFRESH, resources, listener)) {
+        RemoteBuildConnections.open(
+            serverConnector, servers, CachePolicy.REFRESH, resources, listener)) {
       for (WheelDownloadPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built or checked, because `only-binary` lists it");
       }

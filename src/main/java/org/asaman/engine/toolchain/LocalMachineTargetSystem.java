@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.conda.PackagePins;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
@@ -52,7 +52,7 @@ record LocalMachineTargetSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> remoteClient) {
+  public SystemToolchain unpinnedTools(Optional<BuildServer> remoteClient) {
     return remoteClient
         .map(remote -> remote.toolchain(workerRequirements(PackagePins.NONE)))
         .orElseGet(hostToolchain);

@@ -10,7 +10,7 @@ import org.asaman.engine.conda.InstalledToolchain;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -79,7 +79,7 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> remoteClient) {
+  public SystemToolchain unpinnedTools(Optional<BuildServer> remoteClient) {
     return base.unpinnedTools(remoteClient);
   }
 

@@ -16,7 +16,7 @@ import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
@@ -211,7 +211,7 @@ public sealed interface TargetSystem
   ///
   /// The default, `NONE`, is for builds that get their compilers from a separate root file system,
   /// such as a container image.
-  default SystemToolchain unpinnedTools(Optional<RemoteBuildClient> remoteClient) {
+  default SystemToolchain unpinnedTools(Optional<BuildServer> remoteClient) {
     return SystemToolchain.NONE;
   }
 
@@ -229,13 +229,13 @@ public sealed interface TargetSystem
   ///
   /// For a build in a container, that is the whole root file system. For a build on the host, it is
   /// the Python binary and its libraries.
-  default RemoteBuildClient.WorkerRequirements workerRequirements(PackagePins pins) {
+  default BuildServer.WorkerRequirements workerRequirements(PackagePins pins) {
     Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsProgramRunner::rootfs);
     List<Path> files =
         rootfs.isPresent()
             ? List.of()
             : Stream.concat(Stream.of(python().binary()), python().libraries().stream()).toList();
-    return new RemoteBuildClient.WorkerRequirements(
+    return new BuildServer.WorkerRequirements(
         python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 

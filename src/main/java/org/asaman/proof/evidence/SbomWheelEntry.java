@@ -4,9 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.MesonWrapArchive;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.source.crates.OtherCrate;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -44,18 +41,5 @@ public record SbomWheelEntry(
         List.of(),
         List.of(),
         isPublished);
-  }
-
-  /// Returns the name, hash and URL of an sdist, leaving out credentials and local paths. Returns
-  /// empty if the SHA-256 is unknown.
-  public static Optional<RebuildRecipe.PublishedFile> describeSdist(DistributionFile sdist) {
-    return sdist
-        .sha256()
-        .map(sha256 ->
-            new RebuildRecipe.PublishedFile(
-                sdist.filename(),
-                sha256,
-                PackageIndexClient.publicUrl(sdist.url())
-                    .filter(url -> PackageIndexOptions.localPath(url).isEmpty())));
   }
 }

@@ -38,36 +38,31 @@ import org.asaman.proof.result.VerificationMessageFormatter;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.service.TrustedBuilders;
 
 /// Downloads and validates attestations: signed build results from third-party builders that the
 /// user trusts.
 ///
-/// @param requiredMatchLevel the worst result that still counts as a builder's confirmation
-/// @param acceptsEquivalentMachineCode false to count the result `equivalent` as `compiled`
-/// @param strictness decides whether minor differences between wheels are tolerated
 /// @param attestationSink receives the bytes of valid attestations, so that they can be republished
 /// @param unreachableBuilders collects the names of builders to skip after a failed download
 public record TrustedAttestationFetcher(
     TrustedBuildersConfig trustConfig,
-    WheelMatchLevel requiredMatchLevel,
-    boolean acceptsEquivalentMachineCode,
-    VerificationStrictness strictness,
+    Demands demands,
     PackageIndexClient indexClient,
     Consumer<byte[]> attestationSink,
     Set<String> unreachableBuilders,
     Set<String> buildersWithAttestations,
-    ProgressListener listener) {
+    ProgressListener listener)
+    implements TrustedBuilders {
   public TrustedAttestationFetcher(
       TrustedBuildersConfig trustConfig,
-      WheelMatchLevel requiredMatchLevel,
+      Demands demands,
       PackageIndexClient indexClient,
       Consumer<byte[]> attestationSink,
       ProgressListener listener) {
     this(
         trustConfig,
-        requiredMatchLevel,
-        false,
-        VerificationStrictness.MINOR_FINDINGS_FAIL,
+        demands,
         indexClient,
         attestationSink,
         ConcurrentHashMap.newKeySet(),
@@ -75,22 +70,7 @@ public record TrustedAttestationFetcher(
         listener);
   }
 
-  public TrustedAttestationFetcher withCheckOptions(
-      boolean acceptsEquivalentMachineCode, VerificationStrictness newStrictness) {
-    return new TrustedAttestationFetcher(
-        trustConfig,
-        requiredMatchLevel,
-        acceptsEquivalentMachineCode,
-        newStrictness,
-        indexClient,
-        attestationSink,
-        unreachableBuilders,
-        buildersWithAttestations,
-        listener);
-  }
-
-  /// Warns about each reachable builder that had no attestation for any wheel, because its
-  /// configured URL or key may be wrong.
+  @Override
   public void warnOfBuildersWithoutAttestations() {
     List<String> builderNames =
         trustConfig.builders().stream()
@@ -121,31 +101,33 @@ public record TrustedAttestationFetcher(
   ///
   /// @param expectedInputs for a locally built wheel, the build inputs that the user's lock file
   ///   and settings require
-  public record WheelQuery(
+  record WheelQuery(
       SlsaProvenance.BuildType buildType,
       WheelName wheel,
       String sha256,
       String sdistSha256,
-      Optional<ExpectedBuildInputs> expectedInputs) {
-    /// Creates a query for attestations about the locally built wheel that `record` describes.
-    public static WheelQuery of(BuildRecord record, ExpectedBuildInputs expectedInputs) {
-      return new WheelQuery(
-          SlsaProvenance.BuildType.BUILD,
-          expectedInputs.wheel(),
-          record.wheel().sha256(),
-          record.inputs().sdist().sha256(),
-          Optional.of(expectedInputs));
-    }
+      Optional<ExpectedBuildInputs> expectedInputs) {}
+
+  @Override
+  public TrustedBuilderResults collectForBuiltWheel(
+      String sha256, String sdistSha256, ExpectedBuildInputs expected) {
+    return collectBuilderResults(
+        new WheelQuery(
+            SlsaProvenance.BuildType.BUILD,
+            expected.wheel(),
+            sha256,
+            sdistSha256,
+            Optional.of(expected)));
   }
 
-  /// Fetches each trusted builder's signed result of rebuilding a published wheel.
+  @Override
   public TrustedBuilderResults collectForPublishedWheel(
       Optional<WheelToVerify.Published> publishedWheel) {
     // Attestations are matched by the hashes of the wheel and its sdist, so there are no results
     // unless both are known.
     WheelToVerify.Published wheel = publishedWheel.orElse(null);
     if (wheel == null || wheel.source().isEmpty()) {
-      return new TrustedBuilderResults(trustConfig.quorum(), requiredMatchLevel, List.of());
+      return new TrustedBuilderResults(trustConfig.quorum(), demands.level(), List.of());
     }
     return collectBuilderResults(
         new WheelQuery(
@@ -156,10 +138,10 @@ public record TrustedAttestationFetcher(
             Optional.empty()));
   }
 
-  public TrustedBuilderResults collectBuilderResults(WheelQuery query) {
+  TrustedBuilderResults collectBuilderResults(WheelQuery query) {
     return new TrustedBuilderResults(
         trustConfig.quorum(),
-        requiredMatchLevel,
+        demands.level(),
         trustConfig.builders().stream()
             .filter(builder -> builder.isTrustedFor(query.wheel().name()))
             .filter(builder ->
@@ -239,10 +221,7 @@ public record TrustedAttestationFetcher(
     return problem instanceof Problem.IndexFailed ? message.withoutHints() : message;
   }
 
-  /// Downloads a trusted builder's wheel that differs from the locally built wheel.
-  ///
-  /// @return the digest of the downloaded wheel in `store`, or empty if the builder reported no
-  ///   differing wheel or the download fails
+  @Override
   public Optional<Digest> downloadDifferingWheel(
       BuilderResult builderResult, DiskCacheStore store) {
     TrustedBuilderResults.AttestationStoreFile wheel = builderResult.other().orElse(null);
@@ -284,18 +263,20 @@ public record TrustedAttestationFetcher(
       rejectUnless(
           comparison.sha256().equals(query.sha256()), AttestationRejectionReason.OTHER_CONTENT);
       WheelMatchLevel attestedLevel =
-          strictness.computeEffectiveMatchLevel(
-              comparison.lenientResult().orElse(comparison.result()),
-              comparison.lenientResult().isPresent());
+          demands
+              .strictness()
+              .computeEffectiveMatchLevel(
+                  comparison.lenientResult().orElse(comparison.result()),
+                  comparison.lenientResult().isPresent());
       // A byte-for-byte match from a build with default options is valid whichever version of the
       // verification rules the builder used.
       boolean dependsOnRules =
           attestedLevel.isAtLeastAsGoodAs(WheelMatchLevel.COMPILED)
               && (attestedLevel != WheelMatchLevel.MATCH
-                  || (strictness == VerificationStrictness.STRICT
+                  || (demands.strictness() == VerificationStrictness.STRICT
                       && !attestation.isPlainRebuild()));
       rejectUnless(
-          !dependsOnRules || strictness.trustsRulesVersion(comparison.rulesVersion()),
+          !dependsOnRules || demands.strictness().trustsRulesVersion(comparison.rulesVersion()),
           AttestationRejectionReason.OLD_RULES);
       mayHaveMinorFindings =
           attestedLevel != comparison.result()
@@ -303,7 +284,7 @@ public record TrustedAttestationFetcher(
                   && !VerificationStrictness.MINOR_FINDINGS_FAIL.trustsRulesVersion(
                       comparison.rulesVersion()));
       result =
-          acceptsEquivalentMachineCode
+          demands.acceptsEquivalentMachineCode()
                   && comparison.rulesVersion() >= MIN_RULES_VERSION_FOR_MACHINE_CODE
               ? attestedLevel
               : attestedLevel.withoutMachineCodeProof();

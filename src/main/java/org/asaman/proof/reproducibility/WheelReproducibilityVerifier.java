@@ -15,7 +15,7 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.BuildDifferenceCause;
@@ -38,7 +38,7 @@ public record WheelReproducibilityVerifier(
     boolean checksWithoutAsaman,
     boolean isSandboxed,
     Map<Release, WheelWithBuildRecord> expectedWheels,
-    List<RemoteBuildClient> remoteBuilders,
+    List<BuildServer> remoteBuilders,
     ProgressListener listener)
     implements BuildCompletionCallback<List<WheelReproducibilityResult>> {
 
@@ -203,7 +203,7 @@ public record WheelReproducibilityVerifier(
       // Skip the first of several servers if that server has just built the original wheel.
       boolean wasBuiltOnFirstRemote =
           remoteBuilders.size() > 1 && !builtWheel.isBackendResultCached();
-      for (RemoteBuildClient remoteBuilder :
+      for (BuildServer remoteBuilder :
           wasBuiltOnFirstRemote
               ? remoteBuilders.subList(1, remoteBuilders.size())
               : remoteBuilders) {

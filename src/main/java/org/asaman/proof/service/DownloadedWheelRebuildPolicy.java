@@ -9,7 +9,6 @@ import java.util.Set;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.OnlineCheck;
-import org.asaman.proof.evidence.SbomWheelEntry;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.input.WheelsFromAsamanSync;
@@ -124,7 +123,7 @@ final class DownloadedWheelRebuildPolicy {
             .findFirst()
             .flatMap(
                 wheel -> ExceptionTranslator.tryGet(() -> fetcher.findWheelAndSdist(wheel).sdist()))
-            .flatMap(SbomWheelEntry::describeSdist);
+            .flatMap(RebuildRecipe.PublishedFile::describe);
     return result.withProvenance(
         BuildInputOrigin.forPublishedWheel(BuildInputOrigin.LockStatus.PUBLISHED, sdist));
   }

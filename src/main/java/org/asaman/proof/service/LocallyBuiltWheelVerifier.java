@@ -36,7 +36,6 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.diff.ArchiveComparer;
 import org.asaman.proof.compare.diff.ArchiveComparisonResult;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.WheelsFromAsamanSync;
 import org.asaman.proof.reproducibility.NondeterminismFindingFormatter;
 import org.asaman.proof.reproducibility.WheelReproducibilityResult;
@@ -62,7 +61,7 @@ import org.asaman.proof.result.recipe.LocalRebuildSummary;
 record LocallyBuiltWheelVerifier(
     WheelBuildService buildService,
     PackageIndexClient index,
-    Optional<TrustedAttestationFetcher> attestationFetcher,
+    Optional<TrustedBuilders> trustedBuilders,
     WhenToRebuildWheelLocally rebuildPolicy,
     IdentityHashMap<WheelRebuildRequest, WheelsFromAsamanSync.LocallyBuiltWheel> syncedWheels,
     ProgressListener listener) {
@@ -91,10 +90,10 @@ record LocallyBuiltWheelVerifier(
             createResult(request, mismatch.get(), LocalRebuildSummary.NONE, Optional.empty()));
         continue;
       }
-      if (attestationFetcher.isPresent() && wheel.matchesRecordedHash()) {
-        TrustedAttestationFetcher.WheelQuery query =
-            TrustedAttestationFetcher.WheelQuery.of(wheel.record(), request.expected());
-        builderResultsByRequest.put(request, attestationFetcher.get().collectBuilderResults(query));
+      if (trustedBuilders.isPresent() && wheel.matchesRecordedHash()) {
+        builderResultsByRequest.put(
+            request,
+            trustedBuilders.get().collectForBuiltWheel(wheel.record(), request.expected()));
       }
       earlierRebuild
           .map(rebuildResult ->
@@ -116,9 +115,9 @@ record LocallyBuiltWheelVerifier(
                 request, rebuildResults.next().getFirst(), builderResultsByRequest));
       }
     }
-    attestationFetcher
+    trustedBuilders
         .filter(_ -> !builderResultsByRequest.isEmpty())
-        .ifPresent(TrustedAttestationFetcher::warnOfBuildersWithoutAttestations);
+        .ifPresent(TrustedBuilders::warnOfBuildersWithoutAttestations);
     return results;
   }
 
@@ -252,7 +251,7 @@ record LocallyBuiltWheelVerifier(
       WheelVerificationResult result, TrustedBuilderResults builderResults, Path localWheel) {
     List<VerificationFinding> findings = new ArrayList<>(result.wheelComparison().findings());
     for (TrustedBuilderResults.BuilderResult vote : builderResults.votes()) {
-      attestationFetcher
+      trustedBuilders
           .flatMap(fetcher -> fetcher.downloadDifferingWheel(vote, buildService.store()))
           .ifPresent(digest -> findings.addAll(compareWheels(vote.builder(), digest, localWheel)));
     }

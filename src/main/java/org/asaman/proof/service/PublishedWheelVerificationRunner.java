@@ -26,7 +26,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.update.RiskyPackageUpdateDetector;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.ProjectDifference;
@@ -165,9 +164,9 @@ final class PublishedWheelVerificationRunner {
     }
     pipeline
         .rebuildProvider()
-        .attestationFetcher()
+        .trustedBuilders()
         .filter(_ -> releaseCount > 0)
-        .ifPresent(TrustedAttestationFetcher::warnOfBuildersWithoutAttestations);
+        .ifPresent(TrustedBuilders::warnOfBuildersWithoutAttestations);
     wheelListCache.createStaleCacheWarning().ifPresent(listener::onEvent);
     return results.stream()
         .map(new FileChangesSinceLastReviewFinder(fetcher, options.policy())::applyTo)

@@ -5,6 +5,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.proof.compare.diff.MachineCodeProver;
 import org.asaman.proof.input.LockedReleaseFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.VerificationStrictness;
@@ -16,7 +17,7 @@ import org.asaman.proof.result.policy.VerificationPolicy;
 /// @param buildRequest the lock files, indexes, interpreters and sandbox to use
 /// @param isQuickCheck true to compare wheels with their sdists without rebuilding
 /// @param checksAllPlatforms true to also check wheels for other platforms and Python versions
-/// @param checksMachineCode true to verify native binaries by rebuilding with the publisher's
+/// @param machineCodeProver if present, verifies native binaries by rebuilding with the publisher's
 ///   compiler
 /// @param hasExplicitRequireOption true if the user specified how closely a rebuild must match,
 ///   with `--require` or in the settings, even if the value is the default
@@ -28,20 +29,27 @@ public record VerifyOptions(
     PublishedDistributionFetcher.WheelFilter wheelKind,
     boolean isQuickCheck,
     boolean checksAllPlatforms,
-    boolean checksMachineCode,
+    Optional<MachineCodeProver> machineCodeProver,
     boolean hasExplicitRequireOption,
     int maxBuildAttempts,
     WhenToRebuildWheelLocally rebuildPolicy,
-    Optional<TrustedBuildersConfig> trustedBuilders,
+    Optional<Trust> trustedBuilders,
     VerificationPolicy policy) {
   public static final int DEFAULT_MAX_BUILD_ATTEMPTS = 24;
+
+  /// The builders that the user trusts, and the means to ask them.
+  public record Trust(TrustedBuildersConfig config, TrustedBuilders.Connector connector) {}
 
   /// Returns true if an option such as `--strict` requires rebuilding all native packages. By
   /// default, the binaries of `only-binary` packages are trusted without a rebuild.
   boolean mustRebuildAllNativePackages() {
-    return checksMachineCode
+    return checksMachineCode()
         || hasExplicitRequireOption
         || policy.strictness() != VerificationStrictness.DEFAULT;
+  }
+
+  boolean checksMachineCode() {
+    return machineCodeProver.isPresent();
   }
 
   public boolean mayBuild() {
@@ -65,6 +73,7 @@ public record VerifyOptions(
       String asamanVersion,
       BuildRequest buildRequest,
       ProjectConfig config,
+      TrustedBuilders.Connector builderConnector,
       VerificationPolicy policy) {
     return new VerifyOptions(
         asamanVersion,
@@ -73,11 +82,11 @@ public record VerifyOptions(
         PublishedDistributionFetcher.WheelFilter.BEST,
         false,
         false,
-        false,
+        Optional.empty(),
         config.verify().require().isPresent(),
         DEFAULT_MAX_BUILD_ATTEMPTS,
         WhenToRebuildWheelLocally.MISSING,
-        config.trust(),
+        config.trust().map(trust -> new Trust(trust, builderConnector)),
         policy);
   }
 
@@ -94,7 +103,7 @@ public record VerifyOptions(
         PublishedDistributionFetcher.WheelFilter.BEST,
         true,
         checksAllPlatforms,
-        false,
+        Optional.empty(),
         false,
         DEFAULT_MAX_BUILD_ATTEMPTS,
         WhenToRebuildWheelLocally.NEVER,
@@ -108,7 +117,7 @@ public record VerifyOptions(
       String asamanVersion,
       BuildRequest buildRequest,
       GroupAndExtraSelection groupsAndExtras,
-      boolean checksMachineCode,
+      Optional<MachineCodeProver> machineCodeProver,
       VerificationPolicy policy) {
     return new VerifyOptions(
         asamanVersion,
@@ -117,7 +126,7 @@ public record VerifyOptions(
         PublishedDistributionFetcher.WheelFilter.BEST,
         false,
         false,
-        checksMachineCode,
+        machineCodeProver,
         true,
         DEFAULT_MAX_BUILD_ATTEMPTS,
         WhenToRebuildWheelLocally.ALWAYS,

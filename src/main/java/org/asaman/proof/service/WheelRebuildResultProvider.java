@@ -14,7 +14,6 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.proof.check.rebuild.PerReleaseRebuildCache;
 import org.asaman.proof.check.rebuild.RebuildInterpreterSelector;
 import org.asaman.proof.check.rebuild.WheelRebuildVerifier;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
@@ -32,14 +31,14 @@ import org.asaman.proof.service.cache.WheelRebuildResultCache;
 record WheelRebuildResultProvider(
     WheelRebuildVerifier rebuildVerifier,
     WheelRebuildResultCache cache,
-    Optional<TrustedAttestationFetcher> attestationFetcher,
+    Optional<TrustedBuilders> trustedBuilders,
     WhenToRebuildWheelLocally rebuildPolicy,
     Map<WheelToVerify, Lazy<TrustedBuilderResults>> builderResultCache) {
   static WheelRebuildResultProvider create(
       WheelBuildService.RebuildSession session,
       PublishedDistributionFetcher fetcher,
       VerifyOptions options,
-      Optional<TrustedAttestationFetcher> attestationFetcher,
+      Optional<TrustedBuilders> trustedBuilders,
       ProgressListener listener) {
     PublishedWheelRebuilder defaultRebuilder = session.rebuilders().getFirst();
     String downloadLocations =
@@ -68,7 +67,7 @@ record WheelRebuildResultProvider(
             fetcher,
             new RebuildInterpreterSelector(session.rebuilders()),
             options.maxBuildAttempts(),
-            options.checksMachineCode(),
+            options.machineCodeProver(),
             listener),
         new WheelRebuildResultCache(
             fetcher.store(),
@@ -81,7 +80,7 @@ record WheelRebuildResultProvider(
                     downloadLocations)
                 .toString(),
             new Lazy<>(defaultRebuilder::toolchainFingerprint)),
-        attestationFetcher,
+        trustedBuilders,
         options.rebuildPolicy(),
         new ConcurrentHashMap<>());
   }
@@ -149,7 +148,7 @@ record WheelRebuildResultProvider(
         .filter(_ ->
             collectBuilderResults(wheel).filter(TrustedBuilderResults::reachesQuorum).isEmpty())
         .map(result ->
-            rebuildVerifier.checksMachineCode() ? result : result.withoutMachineCodeProof())
+            rebuildVerifier.prover().isPresent() ? result : result.withoutMachineCodeProof())
         .map(result ->
             collectBuilderResults(wheel).map(result::withBuilderAndLocalResults).orElse(result));
   }
@@ -172,12 +171,12 @@ record WheelRebuildResultProvider(
     return rebuildPolicy == WhenToRebuildWheelLocally.NEVER
         || (rebuildPolicy == WhenToRebuildWheelLocally.MISSING
             && builderResults.reachesQuorum()
-            && !(rebuildVerifier.checksMachineCode()
+            && !(rebuildVerifier.prover().isPresent()
                 && builderResults.quorumMatchLevel() == WheelMatchLevel.COMPILED));
   }
 
   private Optional<TrustedBuilderResults> collectBuilderResults(WheelToVerify wheel) {
-    return attestationFetcher.map(collector ->
+    return trustedBuilders.map(collector ->
         builderResultCache
             .computeIfAbsent(
                 wheel,

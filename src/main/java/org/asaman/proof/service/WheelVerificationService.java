@@ -40,7 +40,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
@@ -555,11 +554,11 @@ public record WheelVerificationService(
         fetcher,
         new WheelToSdistQuickCheck(fetcher, options.asamanVersion()),
         WheelRebuildResultProvider.create(
-            session, fetcher, options, createAttestationFetcher(session.index()), listener),
+            session, fetcher, options, connectToBuilders(session.index()), listener),
         new LocallyBuiltWheelVerifier(
             buildService,
             session.index(),
-            createAttestationFetcher(session.index()),
+            connectToBuilders(session.index()),
             options.rebuildPolicy(),
             builtWheelsByRequest,
             listener),
@@ -569,18 +568,22 @@ public record WheelVerificationService(
         options);
   }
 
-  private Optional<TrustedAttestationFetcher> createAttestationFetcher(PackageIndexClient index) {
+  private Optional<TrustedBuilders> connectToBuilders(PackageIndexClient index) {
     DiskCacheStore store = buildService.store();
     return options
         .trustedBuilders()
-        .map(trustedBuilders ->
-            new TrustedAttestationFetcher(
-                    trustedBuilders,
-                    options.policy().requiredLevel(),
+        .map(trusted ->
+            trusted
+                .connector()
+                .connect(
+                    trusted.config(),
+                    new TrustedBuilders.Demands(
+                        options.policy().requiredLevel(),
+                        options.checksMachineCode(),
+                        options.policy().strictness()),
                     index,
                     statement -> store.indexBySha256(store.put(statement)),
-                    listener)
-                .withCheckOptions(options.checksMachineCode(), options.policy().strictness()));
+                    listener));
   }
 
   /// Returns true if the wheel tag is platform-independent, or targets glibc Linux on this

@@ -17,8 +17,8 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
@@ -118,7 +118,7 @@ final class FolderHashes implements HashSource {
       VerifiedFile content,
       RequirementsFile requirements,
       MarkerEnvironment environment,
-      Optional<TrustedAttestationFetcher> builders) {
+      Optional<TrustedBuilders> builders) {
     new WheelProvenanceCheck(requirements, variables, environment.markers(), listener)
         .require(content, builders);
   }

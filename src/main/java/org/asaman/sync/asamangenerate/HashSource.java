@@ -6,8 +6,8 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 
 /// Where `asaman-generate` gets the requirements and the hashes that it lists.
@@ -31,5 +31,5 @@ sealed interface HashSource permits FolderHashes, SyncedHashes {
       VerifiedFile content,
       RequirementsFile requirements,
       MarkerEnvironment environment,
-      Optional<TrustedAttestationFetcher> builders);
+      Optional<TrustedBuilders> builders);
 }

@@ -15,9 +15,9 @@ import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.SlsaProvenance;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
@@ -83,7 +83,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
       VerifiedFile content,
       RequirementsFile requirements,
       MarkerEnvironment environment,
-      Optional<TrustedAttestationFetcher> builders) {
+      Optional<TrustedBuilders> builders) {
     if (builders.isEmpty()) {
       return;
     }
@@ -96,15 +96,14 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
       WheelFile wheel = planned.chosenWheel();
       if (planned.entry().isPresent() && hashes.contains(wheel.hash())) {
-        TrustedAttestationFetcher.WheelQuery question =
-            new TrustedAttestationFetcher.WheelQuery(
-                SlsaProvenance.BuildType.BUILD,
-                wheel.name(),
-                wheel.digest().hash(),
-                planned.entry().get().sdist().sha256().orElseThrow(),
-                Optional.of(planned.expectedInputs(wheel.name())));
-        WheelProvenanceCheck.checkQuorum(
-                wheel.fileName(), builders.get().collectBuilderResults(question), listener)
+        TrustedBuilderResults votes =
+            builders
+                .get()
+                .collectForBuiltWheel(
+                    wheel.digest().hash(),
+                    planned.entry().get().sdist().sha256().orElseThrow(),
+                    planned.expectedInputs(wheel.name()));
+        WheelProvenanceCheck.checkQuorum(wheel.fileName(), votes, listener)
             .ifPresent(problems::add);
       }
     }

@@ -29,9 +29,9 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.sync.describe.ListedPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.render.GeneratedFile;
@@ -56,6 +56,7 @@ public record VerifiedFileWriter(
     Set<ProjectName> skipped,
     Optional<String> python,
     Optional<Integer> quorum,
+    TrustedBuilders.Connector builderConnector,
     boolean notesSkippedGroups,
     Map<String, String> variables,
     ProgressListener listener) {
@@ -218,7 +219,7 @@ public record VerifiedFileWriter(
         .beside(source.releasesBeside(selection));
   }
 
-  private TrustedAttestationFetcher builders(Path input, int count) {
+  private TrustedBuilders builders(Path input, int count) {
     TrustedBuildersConfig trust =
         UnixFileOwnership.readConfigBeside(input)
             .trust()
@@ -231,9 +232,9 @@ public record VerifiedFileWriter(
             .formatted(count, ProblemFormatter.pluralize(trust.builders().size(), "builder")),
         Hint.of("pass a number from 1 to " + trust.builders().size()),
         addBuilderHint());
-    return new TrustedAttestationFetcher(
+    return builderConnector.connect(
         trust.withQuorum(count),
-        WheelMatchLevel.MATCH,
+        new TrustedBuilders.Demands(WheelMatchLevel.MATCH),
         PackageIndexClient.withoutIndex(
             Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
         _ -> {},

@@ -26,9 +26,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.result.TrustedBuilderResults;
+import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.sync.verifiedfile.VerifiedFile;
 
 /// Rejects a wheel that was built from other sources or tools than the locks pin, or that too few
@@ -59,7 +59,7 @@ public final class WheelProvenanceCheck {
   }
 
   /// Throws one error that lists every rejected wheel. Signatures are checked only with `--quorum`.
-  public void require(VerifiedFile file, Optional<TrustedAttestationFetcher> builders) {
+  public void require(VerifiedFile file, Optional<TrustedBuilders> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
       for (AvailableWheelInventory.CheckedWheel wheel : line.wheels()) {
@@ -69,7 +69,7 @@ public final class WheelProvenanceCheck {
         }
       }
     }
-    builders.ifPresent(TrustedAttestationFetcher::warnOfBuildersWithoutAttestations);
+    builders.ifPresent(TrustedBuilders::warnOfBuildersWithoutAttestations);
     AsamanException.throwIfAny(problems.stream().distinct().toList());
   }
 
@@ -84,7 +84,7 @@ public final class WheelProvenanceCheck {
                 .anyMatch(wheel -> wheel.version(name).isPresent()));
   }
 
-  private Optional<Problem> checkWheel(Path wheel, Optional<TrustedAttestationFetcher> builders) {
+  private Optional<Problem> checkWheel(Path wheel, Optional<TrustedBuilders> builders) {
     BuildRecord record = BuildRecord.read(Path.of(wheel + BuildRecord.SUFFIX));
     String name = String.valueOf(wheel.getFileName());
     // If a package is listed twice, prefer the line whose marker matches this Python.
@@ -114,9 +114,7 @@ public final class WheelProvenanceCheck {
     if (mismatch.isPresent() || builders.isEmpty()) {
       return mismatch.map(Problem.class::cast);
     }
-    TrustedAttestationFetcher.WheelQuery query =
-        TrustedAttestationFetcher.WheelQuery.of(record, expected);
-    return checkQuorum(name, builders.get().collectBuilderResults(query), listener);
+    return checkQuorum(name, builders.get().collectForBuiltWheel(record, expected), listener);
   }
 
   static Optional<Problem> checkQuorum(

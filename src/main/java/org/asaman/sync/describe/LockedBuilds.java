@@ -15,6 +15,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.proof.evidence.SbomWheelEntry;
+import org.asaman.proof.result.recipe.RebuildRecipe;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
@@ -56,7 +57,7 @@ public final class LockedBuilds {
         .map(entry ->
             new SbomWheelEntry(
                 wheel,
-                SbomWheelEntry.describeSdist(entry.sdist()),
+                RebuildRecipe.PublishedFile.describe(entry.sdist()),
                 tools(entry, lock, config),
                 lock.toolchain()
                     .map(shared -> shared.with(entry.pins()).packages())

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -37,6 +38,7 @@ class RemoteBuildConnectionsTest {
     try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
         RemoteBuildConnections connections =
             RemoteBuildConnections.open(
+                RemoteBuildClient::connect,
                 List.of(cacheServer),
                 CachePolicy.USE,
                 createResources(store, environment),

@@ -22,6 +22,7 @@ import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.request.BuildRequest;
@@ -52,7 +53,8 @@ final class WheelBuildServiceTest {
             "a test",
             TestPrerequisites.findUv(),
             System.getenv(),
-            WheelChecks.ALL);
+            WheelChecks.ALL,
+            RemoteBuildClient::connect);
   }
 
   @AfterEach

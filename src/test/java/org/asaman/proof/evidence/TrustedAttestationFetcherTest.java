@@ -30,6 +30,7 @@ import org.asaman.proof.result.TrustedBuilderResults;
 import org.asaman.proof.result.TrustedBuilderResults.BuilderResult;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.service.TrustedBuilders;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,14 +125,12 @@ final class TrustedAttestationFetcherTest {
       TrustedAttestationFetcher.WheelQuery query =
           createQuery(BuildType.REBUILD, InvalidAttestationGenerator.WHEEL_SHA256);
       assertThat(
-              fetcher
-                  .withCheckOptions(false, VerificationStrictness.DEFAULT)
+              demanding(fetcher, false, VerificationStrictness.DEFAULT)
                   .collectBuilderResults(query)
                   .reachesQuorum())
           .isTrue();
       assertThat(
-              fetcher
-                  .withCheckOptions(false, VerificationStrictness.MINOR_FINDINGS_FAIL)
+              demanding(fetcher, false, VerificationStrictness.MINOR_FINDINGS_FAIL)
                   .collectBuilderResults(query)
                   .reachesQuorum())
           .isEqualTo(result == WheelMatchLevel.MATCH);
@@ -147,9 +146,11 @@ final class TrustedAttestationFetcherTest {
         BuildType.REBUILD,
         generator.createLegacyAttestation(WheelMatchLevel.EQUIVALENT));
     TrustedAttestationFetcher fetcher =
-        createFetcher(
-                1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir))
-            .withCheckOptions(true, VerificationStrictness.DEFAULT);
+        demanding(
+            createFetcher(
+                1, createBuilder("lab", List.of(generator.builderKey.verifyingKey()), tempDir)),
+            true,
+            VerificationStrictness.DEFAULT);
     assertThat(
             fetcher
                 .collectBuilderResults(
@@ -313,13 +314,26 @@ final class TrustedAttestationFetcherTest {
                 PackageManagerBuildConfig.NONE)));
   }
 
+  private TrustedAttestationFetcher demanding(
+      TrustedAttestationFetcher fetcher,
+      boolean acceptsEquivalentMachineCode,
+      VerificationStrictness strictness) {
+    return new TrustedAttestationFetcher(
+        fetcher.trustConfig(),
+        new TrustedBuilders.Demands(
+            WheelMatchLevel.COMPILED, acceptsEquivalentMachineCode, strictness),
+        fetcher.indexClient(),
+        _ -> {},
+        events::add);
+  }
+
   private TrustedAttestationFetcher createFetcher(
       int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
     PackageIndexClient index =
         new PackageIndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
     return new TrustedAttestationFetcher(
         new TrustedBuildersConfig(quorum, List.of(builders)),
-        WheelMatchLevel.COMPILED,
+        new TrustedBuilders.Demands(WheelMatchLevel.COMPILED),
         index,
         _ -> {},
         events::add);

@@ -12,6 +12,7 @@ import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.InterruptSignalHandler;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.request.BuildRequest;
@@ -152,7 +153,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
                 AsamanVersion.nameAndVersion(),
                 uvExecutable,
                 environment,
-                WheelChecks.ALL);
+                WheelChecks.ALL,
+                RemoteBuildClient::connect);
         InterruptSignalHandler _ = new InterruptSignalHandler(console);
         ProgressDisplay progress =
             ProgressDisplay.create(console, commonOptions.quiet, commonOptions.verbose)) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ChangedFilesPrinter;
@@ -30,6 +31,7 @@ import org.asaman.proof.compare.diff.ArchiveSimilarityLevel;
 import org.asaman.proof.compare.diff.BuildInputComparer;
 import org.asaman.proof.compare.diff.BuildInputDifference;
 import org.asaman.proof.compare.diff.ChangedFileFinder;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.service.ReleaseComparer;
@@ -185,7 +187,8 @@ public final class DiffCommand extends AbstractCliCommand {
 
   private ArchiveSimilarityLevel compareFiles(Path leftArchive, Path rightArchive) {
     ArchiveComparisonResult comparison =
-        new ArchiveComparer(/* comparesFunctions= */ true).compare(leftArchive, rightArchive);
+        new ArchiveComparer(Optional.of(ElfEquivalenceProver::compare))
+            .compare(leftArchive, rightArchive);
     List<BuildInputDifference> inputDifferences = compareBuildInputs(leftArchive, rightArchive);
     printComparison(comparison, inputDifferences);
     String program = AsamanVersion.nameAndVersion();

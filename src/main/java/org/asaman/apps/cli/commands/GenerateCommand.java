@@ -23,6 +23,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.sync.asamangenerate.VerifiedFileWriter;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.verifiedfile.OutputFormat;
@@ -198,6 +199,7 @@ public final class GenerateCommand extends AbstractCliCommand {
         CommonCommandOptions.parseProjectNames(skippedPackages),
         python,
         quorum,
+        TrustedAttestationFetcher::new,
         /* notesSkippedGroups= */ !noDev && !selectionOptions.clearsGroups(),
         console.environment(),
         listener);

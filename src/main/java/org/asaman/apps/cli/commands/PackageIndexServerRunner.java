@@ -149,7 +149,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
             AsamanVersion.nameAndVersion(),
             commonOptions.createRequest(options.requirementsFiles, remoteServers),
             options.selectAllOptions.toSelection(true, List.of(), List.of()),
-            options.machineCodeOption.enabled,
+            options.machineCodeOption.prover(),
             policy),
         createDeduplicatingListener());
   }

@@ -35,6 +35,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.policy.VerificationRunResult;
@@ -370,6 +371,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
     SyncResult result =
         new Sync(
                 service,
+                TrustedAttestationFetcher::new,
                 skippedChecks,
                 change -> reportChange(change, progress, changes),
                 commonOptions.quiet,

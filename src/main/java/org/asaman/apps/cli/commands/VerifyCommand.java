@@ -47,6 +47,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.proof.evidence.TrustedAttestationFetcher;
 import org.asaman.proof.input.AvailableWheelInventory;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.SinceReference;
@@ -470,11 +471,12 @@ public class VerifyCommand extends AbstractCliCommand {
             wheelFilter.orElse(PublishedDistributionFetcher.WheelFilter.BEST),
             quick,
             allPlatforms,
-            machineCodeOption.enabled,
+            machineCodeOption.prover(),
             requiredResult.or(config.verify()::require).isPresent(),
             maxBuildAttempts,
             selectRebuildPolicy(),
-            trustedBuilders,
+            trustedBuilders.map(
+                trust -> new VerifyOptions.Trust(trust, TrustedAttestationFetcher::new)),
             acceptedFindings.createProjectPolicies(selectedTargets).createSharedPolicy());
     return new VerificationPlan(
         selectedTargets,

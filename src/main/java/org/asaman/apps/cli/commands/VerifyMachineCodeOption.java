@@ -2,7 +2,10 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
+import java.util.Optional;
 import org.asaman.formats.problem.Hint;
+import org.asaman.proof.compare.diff.MachineCodeProver;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import picocli.CommandLine.Option;
@@ -22,5 +25,9 @@ final class VerifyMachineCodeOption {
         !enabled && policy.requiredLevel() == WheelMatchLevel.EQUIVALENT,
         "the required result `equivalent` is only possible with `--machine-code`",
         Hint.of("pass `--machine-code` to also verify compiled code"));
+  }
+
+  Optional<MachineCodeProver> prover() {
+    return enabled ? Optional.of(ElfEquivalenceProver::compare) : Optional.empty();
   }
 }

@@ -13,7 +13,7 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildStepProgress;
 import org.asaman.engine.execution.remote.ActionResultCache;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -36,7 +36,7 @@ public final class BuildActionRunner {
   private final ComputeOnceMap<PackagePins, LocalActionExecutor> localExecutors =
       new ComputeOnceMap<>();
   private final TargetSystem system;
-  private final Optional<RemoteBuildClient> executionCluster;
+  private final Optional<BuildServer> executionCluster;
   private final SourceFetcher sourceFetcher;
   private final BuildEnvironmentFactory environmentFactory;
   private final FailedBuildPolicy failedBuilds;
@@ -47,21 +47,21 @@ public final class BuildActionRunner {
 
   public BuildActionRunner(
       TargetSystem system,
-      Optional<RemoteBuildClient> cluster,
+      Optional<BuildServer> cluster,
       SourceFetcher sourceFetcher,
       BuildEnvironmentFactory environmentFactory,
       FailedBuildPolicy failedBuilds,
       ProcessorBudget processors,
       ProgressListener listener) {
     this.system = system;
-    this.executionCluster = cluster.filter(RemoteBuildClient::executesActions);
+    this.executionCluster = cluster.filter(BuildServer::executesActions);
     this.sourceFetcher = sourceFetcher;
     this.environmentFactory = environmentFactory;
     this.failedBuilds = failedBuilds;
     this.processors = processors;
     this.listener = listener;
     this.cache =
-        new ActionResultCache(sourceFetcher.store(), cluster.map(RemoteBuildClient::actionCache));
+        new ActionResultCache(sourceFetcher.store(), cluster.map(BuildServer::actionCache));
     this.systemToolchain = new Lazy<>(() -> system.unpinnedTools(executionCluster));
   }
 

@@ -19,7 +19,7 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -98,7 +98,7 @@ public record VariedConditionsWheelRebuilder(
 
   /// Creates the build record for rebuilding a wheel on a remote cluster. It equals the original
   /// build's record, except that it lists the cluster's compilers.
-  public BuildRecord createRecord(BuiltWheel wheel, RemoteBuildClient cluster) {
+  public BuildRecord createRecord(BuiltWheel wheel, BuildServer cluster) {
     return wheelBuilder
         .recordFactory()
         .create(wheel, () -> cluster.toolchain(system.workerRequirements(wheel.source().pins())));
@@ -174,7 +174,7 @@ public record VariedConditionsWheelRebuilder(
 
   /// Rebuilds a wheel on a remote cluster, without reusing or caching the build's result.
   public RebuildResult rebuildOn(
-      RemoteBuildClient cluster, BuiltWheel wheel, BuildActionExecutor.Observer observer)
+      BuildServer cluster, BuiltWheel wheel, BuildActionExecutor.Observer observer)
       throws InterruptedException {
     if (runner.executesRemotely() && wheel.repaired().isPresent()) {
       // Refuse to rebuild. The new wheel would be sent for `auditwheel repair` to the server that

@@ -11,7 +11,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 ///
 /// When a server's result is saved locally, its cache key includes the server's URL. This keeps the
 /// result out of runs that do not use that server.
-public record ActionResultCache(DiskCacheStore store, Optional<RemoteActionCache> remote) {
+public record ActionResultCache(DiskCacheStore store, Optional<BuildServer.ResultCache> remote) {
   /// Looks up the result of a build step, first in the local cache and then in the remote cache.
   /// Ignores a result if its log or one of its output files is missing.
   public Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {

@@ -25,7 +25,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 ///
 /// With `--remote-cache`, a server failure causes only one warning, and the build continues without
 /// the remote cache.
-public final class RemoteActionCache {
+final class RemoteActionCache implements BuildServer.ResultCache {
   private final RemoteServerSession server;
   private final boolean failOnError;
   private final Consumer<Message> warnings;
@@ -44,16 +44,14 @@ public final class RemoteActionCache {
     this.readOnly = new AtomicBoolean(!server.capabilities.allowsCacheUpdates());
   }
 
-  /// Returns the server's URL and the `--remote-property` values. Local cache keys include this
-  /// text, to keep the results of different servers apart.
-  String serverIdentity() {
+  @Override
+  public String serverIdentity() {
     RemoteConnectionOptions options = server.connection.options;
     return options + "\n" + options.platformProperties();
   }
 
-  /// Looks up a build step's result on the server, and downloads the output files into the local
-  /// cache. Returns empty if the server has no successful result, or if the files are unavailable.
-  Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {
+  @Override
+  public Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {
     if (disabled.get()) {
       return Optional.empty();
     }
@@ -104,9 +102,8 @@ public final class RemoteActionCache {
         });
   }
 
-  /// Uploads a successful result and its files, unless the remote cache is read-only. A failed
-  /// upload causes one warning and disables further uploads.
-  void put(BuildAction action, BuildActionResult result) throws InterruptedException {
+  @Override
+  public void put(BuildAction action, BuildActionResult result) throws InterruptedException {
     UploadableBlob actionBlob = server.serializeAction(action);
     if (readOnly.get()
         || disabled.get()

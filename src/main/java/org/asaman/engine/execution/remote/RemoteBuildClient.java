@@ -1,46 +1,24 @@
 package org.asaman.engine.execution.remote;
 
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.asaman.engine.execution.action.BuildActionExecutor;
-import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.python.PythonLdLibraryPath;
 import org.asaman.formats.problem.Message;
 
 /// A client for a server that implements Bazel's Remote Execution API. The server either runs
 /// builds on its workers or only caches their results.
-public final class RemoteBuildClient implements AutoCloseable {
+public final class RemoteBuildClient implements BuildServer {
   private final RemoteServerSession server;
   private final Usage usage;
   private final Consumer<Message> warnings;
   private final RemoteActionCache actionCache;
   private final ComputeOnceMap<WorkerRequirements, ProbedWorkers> probedWorkers =
       new ComputeOnceMap<>();
-
-  /// Describes how asaman uses the remote server.
-  ///
-  /// @param executesActions true if the server runs the builds; false if it only caches their
-  ///   results
-  /// @param cachePolicy whether the server may return a cached result instead of building again
-  public record Usage(boolean executesActions, CachePolicy cachePolicy, int jobs) {}
-
-  /// The Python interpreter and files that a remote worker must have to run builds.
-  ///
-  /// @param files local files of which the worker must have identical copies; needed only if
-  ///   `rootfs` is empty
-  /// @param rootfs the root file system to upload for the builds
-  public record WorkerRequirements(
-      String interpreter,
-      PythonLdLibraryPath libraryPath,
-      List<Path> files,
-      Optional<RootfsDirectory> rootfs) {}
 
   /// Remote workers that passed the check in [#probeWorkers].
   ///
@@ -76,33 +54,37 @@ public final class RemoteBuildClient implements AutoCloseable {
     }
   }
 
+  @Override
   public String name() {
     return server.connection.options.toString();
   }
 
+  @Override
   public long bytesSent() {
     return server.connection.bytesSent.sum();
   }
 
+  @Override
   public long bytesReceived() {
     return server.connection.bytesReceived.sum();
   }
 
-  public RemoteActionCache actionCache() {
+  @Override
+  public ResultCache actionCache() {
     return actionCache;
   }
 
-  /// Returns true if the server is used to run builds, and false if it is used only as a cache.
+  @Override
   public boolean executesActions() {
     return usage.executesActions();
   }
 
+  @Override
   public BuildActionExecutor executor(WorkerRequirements requirements) {
     return (action, observer) -> probeWorkers(requirements).executor().execute(action, observer);
   }
 
-  /// Returns the versions of the compilers and other system tools on the remote workers. Returns
-  /// [SystemToolchain#NONE] if builds bring their own root file system.
+  @Override
   public SystemToolchain toolchain(WorkerRequirements requirements) {
     return probeWorkers(requirements).toolchain();
   }

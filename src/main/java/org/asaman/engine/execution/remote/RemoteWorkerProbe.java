@@ -15,7 +15,7 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
+import org.asaman.engine.execution.remote.BuildServer.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;

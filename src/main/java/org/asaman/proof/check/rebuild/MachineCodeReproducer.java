@@ -21,6 +21,7 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.compare.diff.MachineCodeProver;
 import org.asaman.proof.result.ElfEquivalenceResult;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
@@ -36,6 +37,7 @@ import org.asaman.proof.result.recipe.RebuildRecipe;
 record MachineCodeReproducer(
     WheelRebuildInputs context,
     PublishedToRebuiltWheelComparer comparer,
+    MachineCodeProver prover,
     PublishedWheelRebuilder wheelRebuilder,
     Supplier<PublisherCompilerGuesser> compilerGuesser,
     ProgressListener listener) {
@@ -236,7 +238,7 @@ record MachineCodeReproducer(
   private CompilerAttempt compare(
       RebuildRecipe recipe, PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
     reportPhase("prove");
-    RebuildComparisonResult comparison = comparer.compareIncludingMachineCode(rebuiltWheel);
+    RebuildComparisonResult comparison = comparer.compareIncludingMachineCode(rebuiltWheel, prover);
     List<MachineCodeEquivalenceReport> reports = machineCodeReports(comparison).toList();
     String compiler =
         recipe

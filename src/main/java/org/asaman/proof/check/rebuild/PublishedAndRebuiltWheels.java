@@ -17,11 +17,11 @@ import org.asaman.proof.check.rules.NonRuntimeFileDetector;
 import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
 import org.asaman.proof.compare.diff.MachineCodeDiffFormatter;
+import org.asaman.proof.compare.diff.MachineCodeProver;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.compare.machinecode.AuditwheelBundledLibraries;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
 import org.asaman.proof.result.ElfEquivalenceResult;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.VerificationFinding;
@@ -129,7 +129,7 @@ final class PublishedAndRebuiltWheels {
   /// @param bundledLibraries the paths of the shared libraries that auditwheel added to the
   ///   published wheel
   VerificationFinding compareMachineCode(
-      VerificationFinding finding, List<String> bundledLibraries) {
+      MachineCodeProver prover, VerificationFinding finding, List<String> bundledLibraries) {
     String path = finding.path();
     if (!finding.isUnprovenMachineCode()
         || !published.hasFile(path)
@@ -151,8 +151,7 @@ final class PublishedAndRebuiltWheels {
         path.equals(installPathsByMember.get(path))
             ? AuditwheelBundledLibraries.of(path, bundledLibraries, installedPaths)
             : AuditwheelBundledLibraries.NONE;
-    ElfEquivalenceResult comparison =
-        ElfEquivalenceProver.compare(publishedBytes, rebuiltBytes, bundle);
+    ElfEquivalenceResult comparison = prover.compare(publishedBytes, rebuiltBytes, bundle);
     return (comparison.isProven()
             ? new VerificationFinding(FindingType.EQUIVALENT_CODE, path, true, true, List.of())
             : finding)

@@ -3,6 +3,7 @@ package org.asaman.proof.check.rebuild;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
 import org.asaman.proof.check.rules.ArchiveStructureFindingFactory;
 import org.asaman.proof.compare.diff.ArchiveComparer;
+import org.asaman.proof.compare.diff.MachineCodeProver;
 import org.asaman.proof.compare.equivalence.WheelEquivalenceCheck;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingCategory;
@@ -39,18 +41,18 @@ record PublishedToRebuiltWheelComparer(
 
   /// Compares a rebuilt wheel with the published wheel, without disassembling machine code.
   RebuildComparisonResult compare(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
-    return compare(rebuiltWheel, false);
+    return compare(rebuiltWheel, Optional.empty());
   }
 
   /// Compares a rebuilt wheel with the published wheel, and also checks whether differing binaries
   /// have equivalent machine code.
   RebuildComparisonResult compareIncludingMachineCode(
-      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
-    return compare(rebuiltWheel, true);
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, MachineCodeProver prover) {
+    return compare(rebuiltWheel, Optional.of(prover));
   }
 
   private RebuildComparisonResult compare(
-      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, boolean checksMachineCode) {
+      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, Optional<MachineCodeProver> prover) {
     ScratchFolder tempDirectory = cache.createScratchFolder("reproduce");
     try (tempDirectory) {
       Path rebuiltFile = tempDirectory.resolve("made.whl");
@@ -59,7 +61,7 @@ record PublishedToRebuiltWheelComparer(
           WheelFileTree rebuilt = new WheelFileTree(rebuiltWheel.fileName(), rebuiltFile)) {
         PublishedAndRebuiltWheels wheels =
             new PublishedAndRebuiltWheels(publishedWheel.name(), published, rebuilt, sdist, source);
-        return compare(rebuiltWheel, rebuiltFile, wheels, checksMachineCode);
+        return compare(rebuiltWheel, rebuiltFile, wheels, prover);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
@@ -71,7 +73,7 @@ record PublishedToRebuiltWheelComparer(
       PublishedWheelRebuilder.RebuiltWheel buildOutput,
       Path rebuiltFile,
       PublishedAndRebuiltWheels wheels,
-      boolean checksMachineCode)
+      Optional<MachineCodeProver> prover)
       throws IOException {
     String publishedName = publishedWheel.name().fileName();
     boolean isIdentical = buildOutput.digest().equals(publishedWheel.digest());
@@ -101,7 +103,7 @@ record PublishedToRebuiltWheelComparer(
                 publishedWheel.properties(),
                 rebuiltProperties,
                 new ArchiveComparer().compare(publishedWheel.file(), rebuiltFile).differences());
-    if (checksMachineCode) {
+    if (prover.isPresent()) {
       List<String> libraries =
           findings.stream()
               .filter(VerificationFinding::isBundledLibrary)
@@ -109,7 +111,7 @@ record PublishedToRebuiltWheelComparer(
               .toList();
       findings =
           findings.stream()
-              .map(finding -> wheels.compareMachineCode(finding, libraries))
+              .map(finding -> wheels.compareMachineCode(prover.get(), finding, libraries))
               .sorted(VerificationFinding.WORST_FIRST)
               .toList();
     }

@@ -13,6 +13,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rules.FindingCollector;
+import org.asaman.proof.compare.diff.MachineCodeProver;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.RebuildSimilarityLevel;
@@ -31,7 +32,7 @@ record RebuildVerificationResultFactory(
     WheelRebuildInputs context,
     WheelRebuildResultBuilder resultCollector,
     RebuildInterpreterSelector interpreters,
-    boolean checksMachineCode,
+    Optional<MachineCodeProver> prover,
     ProgressListener listener) {
   /// Returns the verification result for `wheelToVerify`, based on the rebuild that matches it
   /// best.
@@ -57,7 +58,7 @@ record RebuildVerificationResultFactory(
           context.comparer().withPublishedWheel(wheelToVerify).compare(comparison.rebuiltWheel());
     }
     RebuildRecipe recipe = closestRebuild.recipe();
-    if (checksMachineCode
+    if (prover.isPresent()
         && recipe.hermetic().isEmpty()
         && comparison.findings().stream().anyMatch(VerificationFinding::isUnprovenMachineCode)) {
       MachineCodeReproducer.CompilerAttempt compilerAttempt =
@@ -193,6 +194,7 @@ record RebuildVerificationResultFactory(
         new MachineCodeReproducer(
             context,
             context.comparer().withPublishedWheel(wheel),
+            prover.orElseThrow(),
             interpreters.rebuilder(recipe.pythonMinorVersion()),
             new Lazy<>(() -> PublisherCompilerGuesser.of(wheel)),
             listener);

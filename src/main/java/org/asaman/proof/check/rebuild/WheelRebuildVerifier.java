@@ -23,6 +23,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.proof.compare.diff.MachineCodeProver;
 import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.proof.compare.filetree.SdistFileTree;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -34,19 +35,18 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// Verifies a published wheel by rebuilding it from source and comparing the two wheels.
 ///
 /// @param maxAttempts the number of build configurations to try per wheel; 0 disables rebuilding
-/// @param checksMachineCode whether to also verify machine code, using the publisher's compiler
-///   version
+/// @param prover if present, also verifies machine code, using the publisher's compiler version
 public record WheelRebuildVerifier(
     DiskCacheStore cache,
     PublishedDistributionFetcher fetcher,
     RebuildInterpreterSelector interpreters,
     int maxAttempts,
-    boolean checksMachineCode,
+    Optional<MachineCodeProver> prover,
     ProgressListener listener) {
 
   /// Returns a copy of this verifier that skips all rebuilds, for `--no-rebuild`.
   public WheelRebuildVerifier withoutBuilds() {
-    return new WheelRebuildVerifier(cache, fetcher, interpreters, 0, false, listener);
+    return new WheelRebuildVerifier(cache, fetcher, interpreters, 0, Optional.empty(), listener);
   }
 
   /// Rebuilds a wheel from its sdist, and compares the rebuild with the original wheel.
@@ -162,7 +162,7 @@ public record WheelRebuildVerifier(
               pathsNotInSdist,
               interpreters,
               maxAttempts,
-              checksMachineCode,
+              prover.isPresent(),
               listener);
       WheelRebuildAttempt closestRebuild =
           wheelToVerify instanceof WheelToVerify.ByRecipe byRecipe
@@ -170,7 +170,7 @@ public record WheelRebuildVerifier(
               : settingsFinder.findClosestRebuild();
       WheelVerificationResult verificationResult =
           new RebuildVerificationResultFactory(
-                  context, resultBuilder, interpreters, checksMachineCode, listener)
+                  context, resultBuilder, interpreters, prover, listener)
               .verify(publishedWheel, resultBuilder.inspectedWheel.orElseThrow(), closestRebuild);
       return markInconclusiveIfPythonTooNew(resultBuilder, closestRebuild, verificationResult);
     } finally {

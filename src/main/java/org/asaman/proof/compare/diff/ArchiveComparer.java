@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -20,10 +21,10 @@ import org.asaman.proof.result.ArchiveDifference;
 /// The archives are untrusted, so all reads have size limits. A member that cannot be parsed is
 /// compared as raw bytes.
 ///
-/// @param comparesFunctions whether to also compare ELF files function by function
-public record ArchiveComparer(boolean comparesFunctions) {
+/// @param prover if present, also compares ELF files function by function
+public record ArchiveComparer(Optional<MachineCodeProver> prover) {
   public ArchiveComparer() {
-    this(false);
+    this(Optional.empty());
   }
 
   /// Returns the similarity level of two archives and the list of their differences.
@@ -51,11 +52,7 @@ public record ArchiveComparer(boolean comparesFunctions) {
         DiffableArchive rightArchive = open(right)) {
       ArchiveSimilarityLevel similarity =
           new ArchiveContentsComparer(
-                  leftArchive,
-                  rightArchive,
-                  "",
-                  0,
-                  new FileContentComparer(collector, comparesFunctions))
+                  leftArchive, rightArchive, "", 0, new FileContentComparer(collector, prover))
               .compare(areWheels);
       if (collector.size() == 0) {
         collector.add(describeFirstDifferingByte(left, right));

@@ -19,8 +19,9 @@ import org.asaman.proof.result.ArchiveDifference;
 /// Compares the contents of two files. Tries a format-specific comparison (archive, metadata, JSON
 /// or ELF), then a text diff, then raw bytes.
 ///
-/// @param comparesFunctions whether to also compare ELF files function by function
-record FileContentComparer(BoundedDifferenceCollector collector, boolean comparesFunctions) {
+/// @param prover if present, also compares ELF files function by function
+record FileContentComparer(
+    BoundedDifferenceCollector collector, Optional<MachineCodeProver> prover) {
   private static final int MAX_NESTING_DEPTH = 4;
 
   /// Reports how two versions of a file differ. `left` and `right` must not be equal.
@@ -70,9 +71,10 @@ record FileContentComparer(BoundedDifferenceCollector collector, boolean compare
     }
     List<ArchiveDifference> sectionDifferences =
         ElfSectionComparer.compare(displayPath, left, right);
-    return comparesFunctions
+    return prover.isPresent()
         ? Stream.concat(
-                MachineCodeDiffFormatter.compareFunctions(displayPath, left, right).stream(),
+                MachineCodeDiffFormatter.compareFunctions(prover.get(), displayPath, left, right)
+                    .stream(),
                 sectionDifferences.stream())
             .toList()
         : sectionDifferences;

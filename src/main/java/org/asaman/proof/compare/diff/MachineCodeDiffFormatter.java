@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
+import org.asaman.proof.compare.machinecode.AuditwheelBundledLibraries;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.proof.result.ElfEquivalenceResult;
 import org.asaman.proof.result.MachineCodeEquivalenceReport;
@@ -60,8 +60,9 @@ public final class MachineCodeDiffFormatter {
 
   /// Compares the functions of two ELF files for `asaman diff`. Returns a summary, followed by the
   /// disassembly of differing functions.
-  static List<ArchiveDifference> compareFunctions(String pathInArchive, byte[] left, byte[] right) {
-    ElfEquivalenceResult comparison = ElfEquivalenceProver.compare(left, right);
+  static List<ArchiveDifference> compareFunctions(
+      MachineCodeProver prover, String pathInArchive, byte[] left, byte[] right) {
+    ElfEquivalenceResult comparison = prover.compare(left, right, AuditwheelBundledLibraries.NONE);
     ArchiveDifference summary =
         DifferenceSnippets.createDifference(
             pathInArchive,

@@ -41,13 +41,13 @@ public record AuditwheelBundledLibraries(String searchPathEntry, Set<String> fil
         : NONE;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return fileNames.isEmpty();
   }
 
   /// Returns true if `publishedName` is auditwheel's renamed copy of the library `rebuiltName`, as
   /// `libz-1a2b3c4d.so.1.3` is for `libz.so.1`.
-  boolean isBundledCopy(String rebuiltName, String publishedName) {
+  public boolean isBundledCopy(String rebuiltName, String publishedName) {
     // Ignore version suffixes, because the rebuild links to this machine's version of the library.
     return fileNames.contains(publishedName)
         && stripHashAndVersion(rebuiltName).equals(stripHashAndVersion(publishedName));

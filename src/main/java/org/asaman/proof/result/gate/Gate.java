@@ -9,7 +9,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.Observation;
-import org.asaman.proof.result.WheelVerificationResult;
 
 /// Gives the verdicts on what asaman saw about one wheel, and says whether a run passes.
 ///
@@ -17,7 +16,7 @@ import org.asaman.proof.result.WheelVerificationResult;
 /// those of a whole run, and a command takes its exit code from that.
 ///
 /// @param waivers the user's waivers for the wheel's package
-public record Gate(WheelVerificationResult wheel, boolean isStrict, List<Waiver> waivers) {
+public record Gate(JudgedWheel wheel, boolean isStrict, List<Waiver> waivers) {
   /// Returns true if no verdict is an error or an unwaived stop. Nothing else lets a command exit
   /// with 0, a sync install a wheel, or the server treat one as verified.
   public static boolean passes(Stream<Verdict> verdicts) {

@@ -17,10 +17,6 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.Observation;
-import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.VerificationResultCause;
-import org.asaman.proof.result.WheelPublicationInfo;
-import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Table.WaivedBy;
 
 /// Something that the user has accepted, in `asaman-accepted.toml` or in the `allow` setting.
@@ -104,11 +100,7 @@ public record Waiver(
   /// Returns true if the waiver covers an observation on `wheel` that fits `row`. A waiver for a
   /// whole update or result covers only what a report shows as a stop.
   boolean covers(
-      Observation seen,
-      WaiverKey key,
-      Table.Row row,
-      Outcome outcome,
-      WheelVerificationResult wheel) {
+      Observation seen, WaiverKey key, Table.Row row, Outcome outcome, JudgedWheel wheel) {
     return row.waivedBy()
             != (allowed.isPresent() ? WaivedBy.ACCEPTED_FINDING : WaivedBy.ALLOW_ENTRY)
         && switch (scope) {
@@ -119,11 +111,7 @@ public record Waiver(
               row.strictOutcome().fails()
                   && (key.release().isPresent() || seen.has(Fact.REPOSITORY_HAS_VANISHED))
                   && (key.release().equals(Optional.of(release))
-                      || wheel
-                          .update()
-                          .flatMap(UpdateCheckResult::lockedRelease)
-                          .filter(update -> update.isCoveredBy(release, seen, wheel))
-                          .isPresent());
+                      || wheel.isCoveredBy(release, seen));
           case Result result -> outcome.fails() && coversResult(result, key, wheel);
         };
   }
@@ -137,8 +125,7 @@ public record Waiver(
             && key.subject() instanceof AcceptedFinding.File);
   }
 
-  private static boolean coversContent(
-      Content content, WaiverKey key, WheelVerificationResult wheel) {
+  private static boolean coversContent(Content content, WaiverKey key, JudgedWheel wheel) {
     if (content.subject() instanceof AcceptedFinding.File accepted
         && key.subject() instanceof AcceptedFinding.File seen) {
       // The rebuild of the same release may give any file, because build output can vary between
@@ -146,7 +133,7 @@ public record Waiver(
       boolean isSameRebuild =
           content.check() == Check.REBUILD
               && key.check() != Check.REPOSITORY
-              && content.seenIn().equals(wheel.artifact().release());
+              && content.seenIn().equals(wheel.file().release());
       return accepted.path().equals(seen.path())
           && appliesTo(content.check(), key)
           && key.hasContent(accepted.sha256())
@@ -159,28 +146,24 @@ public record Waiver(
 
   /// A waiver for the missing sdist of 1.0 expires once 1.1 has an sdist, so that a missing sdist
   /// in 1.2 is reported again.
-  private static boolean hasExpired(Content content, WheelVerificationResult wheel) {
+  private static boolean hasExpired(Content content, JudgedWheel wheel) {
     return content.subject() instanceof AcceptedFinding.Cause cause
         && cause.id().equals(AcceptedFinding.Cause.NO_SDIST)
         && wheel
-            .publication()
             .lastVersionWithSdist()
             .filter(last ->
                 content.seenIn().stream().allMatch(seen -> last.compareTo(seen.version()) >= 0))
             .isPresent();
   }
 
-  private static boolean coversResult(Result entry, WaiverKey key, WheelVerificationResult wheel) {
+  private static boolean coversResult(Result entry, WaiverKey key, JudgedWheel wheel) {
     // An entry without a hash covers only the published wheels of a release, and not the user's
     // own.
-    boolean isPublished =
-        !key.check().appliesTo(Check.QUICK)
-            || wheel.localRebuild().provenance().isEmpty()
-            || wheel.publication().status() == WheelPublicationInfo.Status.PUBLISHED;
+    boolean isPublished = !key.check().appliesTo(Check.QUICK) || !wheel.isOwnBuild();
     return key.results().contains(entry.result())
         && entry.sha256().map(key.sha256()::equals).orElse(isPublished)
         && (entry.version().isPresent()
-            ? entry.version().equals(wheel.artifact().release().map(Release::version))
-            : wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE));
+            ? entry.version().equals(wheel.file().release().map(Release::version))
+            : wheel.isDirectReference());
   }
 }

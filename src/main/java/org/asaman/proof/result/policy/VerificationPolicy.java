@@ -81,7 +81,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
     DistributionFileId file = wheel.artifact();
     Gate gate =
         new Gate(
-            wheel,
+            WheelFacts.identify(wheel),
             strictness() == VerificationStrictness.STRICT,
             Waiver.readAll(config, file.normalizedName()));
 

@@ -18,8 +18,10 @@ import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationNotRunResult;
 import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.WheelMatchLevel;
+import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.gate.JudgedWheel;
 import org.asaman.proof.result.recipe.BuildInputOrigin;
 
 /// States the results of a wheel's comparisons as observations for the gate.
@@ -33,6 +35,19 @@ final class WheelFacts {
           VerificationResultCause.CHANGED);
 
   private WheelFacts() {}
+
+  static JudgedWheel identify(WheelVerificationResult wheel) {
+    return new JudgedWheel(
+        wheel.artifact(),
+        wheel.localRebuild().provenance().isPresent()
+            && wheel.publication().status() != WheelPublicationInfo.Status.PUBLISHED,
+        wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE),
+        wheel.wheelComparison() instanceof QuickVerificationResult quickCheck
+            ? quickCheck.isExplainedBySdist() && !quickCheck.hasMachineCode()
+            : wheel.matchLevel().isAtLeastAsGoodAs(WheelMatchLevel.REPACKED),
+        wheel.publication().lastVersionWithSdist(),
+        wheel.update().flatMap(UpdateCheckResult::lockedRelease));
+  }
 
   /// Returns the observations on the comparison of a wheel with its sdist: one for each differing
   /// file, and one for the whole wheel unless those files are all that is wrong.

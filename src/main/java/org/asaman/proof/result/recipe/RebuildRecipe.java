@@ -15,6 +15,8 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -83,6 +85,18 @@ public record RebuildRecipe(
         throw new IllegalArgumentException("'" + filename + "' is not a file name");
       }
       requireMatch(sha256, "[0-9a-f]{64}");
+    }
+
+    /// Returns the name, hash and URL of a file, leaving out credentials and local paths. Returns
+    /// empty if the SHA-256 is unknown.
+    public static Optional<PublishedFile> describe(DistributionFile file) {
+      return file.sha256()
+          .map(sha256 ->
+              new PublishedFile(
+                  file.filename(),
+                  sha256,
+                  PackageIndexClient.publicUrl(file.url())
+                      .filter(url -> PackageIndexOptions.localPath(url).isEmpty())));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.digest.Digest;
@@ -81,7 +82,8 @@ final class ParallelBuildRunnerTest {
             "asaman",
             TestPrerequisites.findUv(),
             System.getenv(),
-            WheelChecks.ALL)) {
+            WheelChecks.ALL,
+            RemoteBuildClient::connect)) {
       return service
           .run(
               BuildRequest.of(

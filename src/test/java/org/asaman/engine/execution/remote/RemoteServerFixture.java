@@ -196,7 +196,7 @@ final class RemoteServerFixture implements AutoCloseable {
       throws InterruptedException {
     return new RemoteBuildClient(
         server(openConnection(options, FAST_RETRIES), executesActions),
-        new RemoteBuildClient.Usage(executesActions, CachePolicy.USE, 2),
+        new BuildServer.Usage(executesActions, CachePolicy.USE, 2),
         warning -> warnings.add(warning.oneLine()));
   }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
+import org.asaman.engine.execution.remote.BuildServer.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.python.PythonLdLibraryPath;

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.WheelBuildService;
@@ -75,7 +76,8 @@ class ReleaseToCommitComparerTest {
             "a test",
             TestPrerequisites.findUv(),
             System.getenv(),
-            WheelChecks.ALL);
+            WheelChecks.ALL,
+            RemoteBuildClient::connect);
     clone = openFreshClone();
     addToCommitAndRelease("src/tool/__init__.py", "# one = 1\n");
   }

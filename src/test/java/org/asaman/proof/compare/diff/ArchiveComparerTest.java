@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.proof.compare.machinecode.ElfEquivalenceProver;
 import org.asaman.proof.result.ArchiveDifference;
 import org.asaman.testing.FileSystemStyle;
 import org.junit.jupiter.api.Test;
@@ -259,7 +261,7 @@ final class ArchiveComparerTest {
             left -> {
               if (!Arrays.equals(left, right)) {
                 BoundedDifferenceCollector collector = new BoundedDifferenceCollector();
-                new FileContentComparer(collector, true)
+                new FileContentComparer(collector, Optional.of(ElfEquivalenceProver::compare))
                     .reportDifferences(name, name, left, right, 0);
                 assertThat(collector.differences()).as(name).isNotEmpty();
               }

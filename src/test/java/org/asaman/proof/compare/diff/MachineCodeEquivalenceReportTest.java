@@ -23,7 +23,10 @@ final class MachineCodeEquivalenceReportTest {
     byte[] left = CompiledFileFixture.compileLibrary(tempDir, code.formatted(5));
     List<ArchiveDifference> differences =
         MachineCodeDiffFormatter.compareFunctions(
-            "x.so", left, CompiledFileFixture.compileLibrary(tempDir, code.formatted(7)));
+            ElfEquivalenceProver::compare,
+            "x.so",
+            left,
+            CompiledFileFixture.compileLibrary(tempDir, code.formatted(7)));
 
     assertThat(differences.getFirst().lines().getFirst()).startsWith("1 of 2 functions are equal");
     assertThat(differences.getLast().place()).isEqualTo("function b");
@@ -51,7 +54,8 @@ final class MachineCodeEquivalenceReportTest {
             truncatedLibrary);
     assertThat(report.describe()).startsWith("the rebuilt file is malformed");
     assertThat(
-            MachineCodeDiffFormatter.compareFunctions("x.so", completeLibrary, truncatedLibrary)
+            MachineCodeDiffFormatter.compareFunctions(
+                    ElfEquivalenceProver::compare, "x.so", completeLibrary, truncatedLibrary)
                 .getFirst()
                 .lines()
                 .getFirst())

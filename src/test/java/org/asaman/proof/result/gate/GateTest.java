@@ -25,16 +25,20 @@ import org.asaman.proof.result.FindingFingerprint;
 import org.asaman.proof.result.FindingType;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.VerificationFinding;
-import org.asaman.proof.result.WheelVerificationResult;
 import org.junit.jupiter.api.Test;
 
 final class GateTest {
   private static final String HASH = "a".repeat(64);
   private static final ProjectName NAME = ProjectName.of("demo");
   private static final LockedRelease RELEASE = new LockedRelease(Version.parse("1.1"), HASH);
-  private static final WheelVerificationResult WHEEL =
-      WheelVerificationResult.unknown(
-          DistributionFileId.of(WheelName.parse("demo-1.1-py3-none-any.whl"), HASH), "");
+  private static final JudgedWheel WHEEL =
+      new JudgedWheel(
+          DistributionFileId.of(WheelName.parse("demo-1.1-py3-none-any.whl"), HASH),
+          /* isOwnBuild= */ false,
+          /* isDirectReference= */ false,
+          /* matchesSdist= */ false,
+          Optional.empty(),
+          Optional.empty());
   private static final AllowEntry ALLOW_RELEASE =
       new AllowEntry(
           NAME,
