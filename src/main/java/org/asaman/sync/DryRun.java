@@ -36,7 +36,7 @@ public record DryRun(SyncPreview preview, List<Message> notes, Optional<AsamanEx
       WheelBuildService engine,
       ProgressListener progress)
       throws InterruptedException {
-    ProgressListener listener = WheelBuildService.deduplicateMessages(progress);
+    ProgressListener listener = ProgressListener.withoutRepeats(progress);
     SyncPlan plan = Sync.plan(options, engine, listener);
     BuildPlanner planner = engine.newPlanner(plan.project().files(), listener);
     List<CratePatch> patches = new CrateUpgradeStep(engine, listener).run(plan);

@@ -45,7 +45,7 @@ public record ProjectBundle(WheelBuildService engine, ProgressListener progress)
   /// @param options the general options, such as the index
   public SortedMap<String, Digest> write(ProjectLayout layout, BuildRequest options, Path output)
       throws InterruptedException {
-    ProgressListener listener = WheelBuildService.deduplicateMessages(progress);
+    ProgressListener listener = ProgressListener.withoutRepeats(progress);
     SyncProject project =
         ProjectReader.read(
             SavedOptions.of(

@@ -91,7 +91,7 @@ final class SyncPlanTest {
             System.getenv(),
             WheelChecks.ALL,
             RemoteBuildClient::connect)) {
-      ProgressListener listener = WheelBuildService.deduplicateMessages(events::add);
+      ProgressListener listener = ProgressListener.withoutRepeats(events::add);
       SyncRequest options =
           SyncRequest.of(
               project, request, locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.DEFAULT);

@@ -51,16 +51,16 @@ record CondaRootfsAssembler(
         + (spec.rules().optimizesExtensions()
             ? readResource("zlib.h") + readResource("openblas64.ld")
             : "")
-        + spec.buildStrategy().addedFilesFingerprint();
+        + NativeOrCrossBuildStrategy.of(spec.platform()).addedFilesFingerprint();
   }
 
   private String siteCustomize() {
-    return spec.buildStrategy()
+    return NativeOrCrossBuildStrategy.of(spec.platform())
         .adaptRootfsFile("sitecustomize.py", RootfsDirectory.sortedListingsScript());
   }
 
   private String readResource(String name) {
-    return spec.buildStrategy()
+    return NativeOrCrossBuildStrategy.of(spec.platform())
         .adaptRootfsFile(name, ClasspathResources.text("engine/toolchain/" + name));
   }
 
@@ -85,7 +85,9 @@ record CondaRootfsAssembler(
         }
       }
     });
-    Digest usr = spec.buildStrategy().buildUsrTree(treeStore, packages, spec.python());
+    Digest usr =
+        NativeOrCrossBuildStrategy.of(spec.platform())
+            .buildUsrTree(treeStore, packages, spec.python());
     MerkleTreeBuilder toolAliases = new MerkleTreeBuilder();
     treeStore.readEntries(usr, "bin").keySet().stream()
         .filter(name -> name.matches(triple + "-\\w.*"))

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -150,7 +151,7 @@ public final class CondaToolchainProvider {
   private PinnedToolchain solve(
       ToolchainSpec spec, UnaryOperator<List<String>> applyCutoff, CachePolicy cachePolicy) {
     List<String> outputLines = new ArrayList<>();
-    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : spec.platforms()) {
       Stream<String> pythonRequirement =
           CondaPackage.parseAll(outputLines).stream()
               .filter(pkg -> pkg.name().equals("python"))
@@ -177,7 +178,7 @@ public final class CondaToolchainProvider {
       CachePolicy cachePolicy) {
     ToolchainSpec spec = sharedToolchain.spec();
     List<String> outputLines = new ArrayList<>();
-    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : spec.platforms()) {
       List<CondaPackage> pins = sharedToolchain.packagesFor(platform);
       Stream<String> exactRequirements =
           pins.stream()
@@ -230,7 +231,7 @@ public final class CondaToolchainProvider {
       String commandPrefix) {
     ToolchainSpec spec = toolchain.spec();
     List<String> outputLines = new ArrayList<>();
-    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : spec.platforms()) {
       List<CondaPackage> pins = toolchain.packagesFor(platform);
       List<String> arguments = new ArrayList<>();
       pins.stream()
@@ -262,7 +263,8 @@ public final class CondaToolchainProvider {
             ToolchainSpec.Component.BINUTILS,
             ToolchainSpec.Component.RUST)
         .flatMap(compiler ->
-            spec.buildStrategy().translateToolRequirement(platform, spec.requirement(compiler)));
+            NativeOrCrossBuildStrategy.of(spec.platform())
+                .translateToolRequirement(platform, spec.requirement(compiler)));
   }
 
   /// Adds an argument such as `@platform linux-aarch64`, which tells the conda solver the target
@@ -284,8 +286,9 @@ public final class CondaToolchainProvider {
       requirements.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
     }
     return requirements.stream()
-        .flatMap(
-            requirement -> spec.buildStrategy().translateToolRequirement(platform, requirement));
+        .flatMap(requirement ->
+            NativeOrCrossBuildStrategy.of(spec.platform())
+                .translateToolRequirement(platform, requirement));
   }
 
   /// Returns the shared libraries and pkg-config modules in each of the target platform's packages.
@@ -339,7 +342,7 @@ public final class CondaToolchainProvider {
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
     List<CondaPackage> unneededPackages = new ArrayList<>(toolchain.packages());
-    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : toolchain.spec().platforms()) {
       Stream<String> baseRequirements = sharedRequirements(toolchain.spec(), platform);
       Set<String> reachableNames =
           findTransitiveClosure(toolchain, platform, baseRequirements, requirements, cachePolicy);
@@ -353,7 +356,7 @@ public final class CondaToolchainProvider {
       PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
     ToolchainSpec spec = toolchain.spec();
     List<String> unsatisfiedRequirements = new ArrayList<>();
-    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : spec.platforms()) {
       List<String> constraints = constraintArguments(requirements, platform, spec).toList();
       if (!constraints.isEmpty()) {
         List<String> arguments =
@@ -368,7 +371,7 @@ public final class CondaToolchainProvider {
   /// Returns the pinned packages whose timestamp in the channel index is after `cutoffDate`.
   public List<CondaPackage> findPublishedAfter(Instant cutoffDate, PinnedToolchain toolchain) {
     Set<CondaPackage> recentPackages = new LinkedHashSet<>();
-    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : toolchain.spec().platforms()) {
       List<CondaPackage> pins = toolchain.packagesFor(platform);
       List<String> arguments = withPlatform(platform, cutoffArguments(cutoffDate, pins).toList());
       List<String> recentBuilds =
@@ -393,7 +396,7 @@ public final class CondaToolchainProvider {
     }
     ToolchainSpec spec = toolchain.spec();
     List<String> violations = new ArrayList<>();
-    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : spec.platforms()) {
       SequencedMap<CondaPackage, Digest> trees =
           downloader.unpack(spec, toolchain.packagesFor(platform));
       NativeLibraryVersionCheck versionCheck =
@@ -427,7 +430,8 @@ public final class CondaToolchainProvider {
   private static Stream<CondaRequirement> forPlatform(
       Collection<CondaRequirement> requirements, LinuxTargetPlatform platform, ToolchainSpec spec) {
     return requirements.stream()
-        .flatMap(requirement -> requirement.forPlatform(platform, spec.buildStrategy()));
+        .flatMap(requirement ->
+            requirement.forPlatform(platform, NativeOrCrossBuildStrategy.of(spec.platform())));
   }
 
   /// Returns the names of the conda packages that a wheel may bundle: the given libraries and their

@@ -35,14 +35,14 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
       throw new IllegalArgumentException("the toolchain has two versions of one package");
     }
     for (CondaPackage pkg : packages) {
-      if (spec.buildStrategy().platforms().stream().noneMatch(pkg::runsOn)) {
+      if (spec.platforms().stream().noneMatch(pkg::runsOn)) {
         throw new IllegalArgumentException(
             "the toolchain package " + pkg.path() + " is for another platform");
       }
     }
     for (ToolchainSpec.Component component : spec.baseComponents()) {
       String version = spec.versionPrefix(component);
-      for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
+      for (LinuxTargetPlatform platform : spec.platforms()) {
         String name =
             component.packageName.replace(
                 LinuxTargetPlatform.BUILD_HOST.condaSubdir(), platform.condaSubdir());

@@ -14,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -171,10 +170,6 @@ public record ToolchainSpec(
     return with(Component.PYTHON, python).with(LinuxTargetPlatform.BUILD_HOST);
   }
 
-  public NativeOrCrossBuildStrategy buildStrategy() {
-    return NativeOrCrossBuildStrategy.of(platform);
-  }
-
   /// Returns asaman's built-in build settings for well-known packages, such as numpy and lxml.
   public BuiltInPackageSettings defaults() {
     return rules.defaults(platform);
@@ -267,5 +262,12 @@ public record ToolchainSpec(
             ? ""
             : ",platform=" + platform + ",builder=" + LinuxTargetPlatform.BUILD_HOST)
         + (rules.isExplicitInSpec() ? RULES_PREFIX + rules : "");
+  }
+
+  /// Returns the platforms to install conda packages for. A native build needs only the build
+  /// machine's platform. A cross-build returns the target platform first, and the build machine's
+  /// platform second.
+  public List<LinuxTargetPlatform> platforms() {
+    return Stream.of(platform, LinuxTargetPlatform.BUILD_HOST).distinct().toList();
   }
 }

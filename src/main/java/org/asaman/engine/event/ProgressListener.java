@@ -1,6 +1,8 @@
 package org.asaman.engine.event;
 
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.OnlineCheck;
@@ -38,5 +40,18 @@ public interface ProgressListener {
 
   default void skippedOffline(OnlineCheck check, String... subjects) {
     onEvent(new ProgressEvent.SkippedOffline(check, List.of(subjects)));
+  }
+
+  /// Wraps a listener so that it receives each distinct note and warning only once.
+  static ProgressListener withoutRepeats(ProgressListener listener) {
+    Set<ProgressEvent> seenMessages = ConcurrentHashMap.newKeySet();
+    return event -> {
+      if (!(event instanceof ProgressEvent.Note
+              || event instanceof ProgressEvent.VerboseMessage
+              || event instanceof ProgressEvent.Warning)
+          || seenMessages.add(event)) {
+        listener.onEvent(event);
+      }
+    };
   }
 }

@@ -140,7 +140,7 @@ public record BuildLockStalenessReport(
     BuildLockStalenessReport report =
         comparePythonAndToolchain(
             multiTargetLock.bestMatch(python.target()), python, request.settings());
-    BuildLockOptions lockOptions = BuildLockOptions.of(multiTargetLock);
+    BuildLockOptions lockOptions = multiTargetLock.options();
     BuildLockOptions selected = request.syncLockOptions().orElse(null);
     if (selected != null
         && !isFromBundle
@@ -331,7 +331,7 @@ public record BuildLockStalenessReport(
     List<LockedPackage> requestedEntries = lock.requestedPackages();
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
-      if (input.usesPublishedWheel(line, selection, target)) {
+      if (selection.downloadsWheel(input, line, target)) {
         Optional<DistributionFile> wheel =
             lock.findPublishedWheel(line)
                 .filter(file -> new PinnedWheelValidator(lock, line, file).isPlausible());
@@ -372,8 +372,7 @@ public record BuildLockStalenessReport(
             isInInput ? Reason.UNSELECTED : Reason.PACKAGES,
             Optional.of(entry.release().name()),
             entry.release().displayName()
-                + (lines.stream()
-                        .anyMatch(line -> input.usesPublishedWheel(line, selection, target))
+                + (lines.stream().anyMatch(line -> selection.downloadsWheel(input, line, target))
                     ? " is locked for a build, but you selected its published wheel"
                     : NOT_SELECTED));
       }
@@ -493,7 +492,7 @@ public record BuildLockStalenessReport(
     entry.buildRequirements().stream()
         .map(lock::requirement)
         .filter(tool -> tool.prebuiltWheelReason().isPresent())
-        .forEach(tool -> checkBinaryAllowed(entry, tool, input.configWithBinariesOf(lock)));
+        .forEach(tool -> checkBinaryAllowed(entry, tool, lock.addBinariesTo(input)));
   }
 
   /// Marks the build lock as outdated if it pins a prebuilt wheel of this tool without the user's

@@ -23,7 +23,6 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions.SyncSettings;
@@ -46,6 +45,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
@@ -364,12 +364,13 @@ public record BuildPlanner(
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
     for (Path file : request.requirements()) {
       if (PipedInputBuffer.capturedText(file).isEmpty()) {
-        locks.put(BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of()));
+        locks.put(BuildLockPaths.pathFor(file), request.withOnlyInputs(List.of(file), List.of()));
       }
     }
     for (Path folder : request.projects()) {
       locks.put(
-          BuildLockFile.pathForProject(folder), request.withOnlyInputs(List.of(), List.of(folder)));
+          BuildLockPaths.pathForProject(folder),
+          request.withOnlyInputs(List.of(), List.of(folder)));
     }
     if (locks.size()
         < request.requirements().size() + request.projects().size() + request.sdists().size()) {

@@ -47,8 +47,10 @@ record BuildPythonPackages(
         .buildPython(line)
         .filter(_ ->
             target.system().rules().supportsMultiTargetLock()
-                && !input.usesPublishedWheel(
-                    line, target.request().packages(), target.python().target()));
+                && !target
+                    .request()
+                    .packages()
+                    .downloadsWheel(input, line, target.python().target()));
   }
 
   List<RequirementLine> lines() {

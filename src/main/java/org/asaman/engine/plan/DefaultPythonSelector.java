@@ -108,7 +108,7 @@ record DefaultPythonSelector(BuildPlanner planner, BuildRequest request) {
 
   private Optional<PythonInterpreter> findDefaultPython() {
     return ExceptionTranslator.tryGet(
-        () -> planner.systemFactory().hostDiscovery().resolve(BuildRequest.DEFAULT_PYTHON));
+        () -> planner.systemFactory().hostDiscovery().resolve(PythonInterpreter.DEFAULT_PROGRAM));
   }
 
   private ProjectPythonFinder finder() {

@@ -4,17 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
-import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
-import org.asaman.formats.problem.Message;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Version;
@@ -32,41 +24,6 @@ public record InterpreterFilteredRequirements(
     ProjectConfig config,
     SkippedDependencyReport omissions,
     PackageManagerBuildConfig installer) {
-
-  /// Returns the project's settings, plus the `--seed` and `--allow-binary` values saved in the
-  /// build lock file. Both options name build tools that may be downloaded instead of built.
-  ///
-  /// If the settings have a `[tool.asaman.sync]` table, it takes precedence, and the saved values
-  /// are ignored.
-  ProjectConfig configWithBinariesOf(BuildLock lock) {
-    return config.findSyncConfig(path).isPresent()
-        ? config
-        : config.withSeedsAndAllowBinary(
-            lock.binaryTools(BuildToolWheel.Origin.SEED),
-            lock.binaryTools(BuildToolWheel.Origin.ALLOWED));
-  }
-
-  /// Returns true if the package is downloaded as a wheel instead of being built. Throws if the
-  /// user also configured a patch for it, because patches apply only to source builds.
-  public boolean usesPublishedWheel(
-      RequirementLine line, DependencySelectionOptions selection, PythonBuildTarget target) {
-    if (!selection.usesPublishedWheel(line, config, target)) {
-      return false;
-    }
-    if (isPatched(line)) {
-      ProjectName name = line.project().orElseThrow();
-      Hint hint =
-          new Hint.Advice(
-              "remove the patch, or remove the package from `only-binary`",
-              "remove the patch, or run `asaman sync --no-binary " + name + "`");
-      throw AsamanException.badFile(
-          config.file(),
-          Message.of("cannot apply the patch for " + name, hint)
-              .withCause(
-                  "`only-binary` selects its published wheel, so it is not built from source"));
-    }
-    return true;
-  }
 
   /// Returns true if the settings have a patch that may apply to this requirement.
   public boolean isPatched(RequirementLine line) {

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 
 /// The plan for building a local project folder.
@@ -37,7 +37,7 @@ public record LocalProjectBuildPlan(
 
   public PinnedBuildInputsFile pinFile() {
     return new PinnedBuildInputsFile(
-        BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
+        BuildLockPaths.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
   }
 
   public Optional<PinnedVersionsOrigin.Locked> lockedPins() {

@@ -162,7 +162,7 @@ public record LockfileUpdatePlan(
                 report.withCondaDates(report.lock(), input, plan.request(), plan::system));
     ProjectConfig config =
         oldLock
-            .map(input::configWithBinariesOf)
+            .map(old -> old.addBinariesTo(input))
             .orElse(input.config())
             .withSeedsAndAllowBinary(updateOptions.seeds(), updateOptions.allowBinary());
 
@@ -188,7 +188,7 @@ public record LockfileUpdatePlan(
               .map(report -> report.entries().get(line))
               .map(entry -> retainedEntries.get(entry.release()));
       if (buildPython.isEmpty()
-          && input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
+          && plan.request().packages().downloadsWheel(input, line, plan.python().target())) {
         boolean isUpgraded = updateOptions.upgrades().contains(line.project().orElseThrow());
         Optional<DistributionFile> oldWheel =
             stalenessIfReusable

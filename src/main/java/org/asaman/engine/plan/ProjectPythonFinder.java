@@ -18,7 +18,6 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.python.RequestedPythonVersion;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.applock.UvProjectEnvironment;
@@ -61,7 +60,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
             isTrusted(executable.resolveSibling(""))
                 && String.valueOf(executable.getFileName()).matches("(python|pypy)[0-9.]*t?"))
         .map(Path::toString)
-        .orElse(BuildRequest.DEFAULT_PYTHON);
+        .orElse(PythonInterpreter.DEFAULT_PROGRAM);
   }
 
   /// Chooses the candidate that has the project's requested Python version. If the project requests
@@ -281,7 +280,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
 
   private Optional<Path> findActiveVenvPython() {
     return ExecutableSearchPath.of(environment)
-        .find(BuildRequest.DEFAULT_PYTHON)
+        .find(PythonInterpreter.DEFAULT_PROGRAM)
         .filter(executable -> isInVenv(executable.resolveSibling("")));
   }
 

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockWriter;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
@@ -27,6 +26,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -52,7 +52,7 @@ record RequirementsFileBuildPlanner(
       List<PackageBuildPlan> packages,
       List<WheelDownloadPlan> publishedWheels,
       ProgressListener listener) {
-    Path file = BuildLockFile.pathFor(input.path());
+    Path file = BuildLockPaths.pathFor(input.path());
     boolean isLockIgnored = !request.settings().isolation();
     Optional<BuildLock> lock = isLockIgnored ? Optional.empty() : selectLock(file);
     if (isLockIgnored && Files.exists(file)) {
@@ -73,7 +73,7 @@ record RequirementsFileBuildPlanner(
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel =
           lock.flatMap(buildLock -> buildLock.findPublishedWheel(line)).filter(this::fitsPlatform);
-      if (input.usesPublishedWheel(line, selection, interpreter.target())) {
+      if (selection.downloadsWheel(input, line, interpreter.target())) {
         publishedWheels.add(new WheelDownloadPlan(line, wheel, Optional.of(pinFile())));
       } else {
         linesToBuild.add(line);

@@ -104,7 +104,7 @@ public final class TargetSystemFactory {
   /// only for tasks that build nothing.
   TargetSystem openHost(BuildRequest request) {
     String python =
-        PythonInterpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON);
+        PythonInterpreter.launcher().map(Path::toString).orElse(PythonInterpreter.DEFAULT_PROGRAM);
     return TargetSystem.of(hostDiscovery().resolve(python), resources, request.sandbox());
   }
 
@@ -320,7 +320,7 @@ public final class TargetSystemFactory {
     Map<Path, PythonInterpreter> interpretersByPath = new LinkedHashMap<>();
     for (String python : request.pythonsOrDefault()) {
       PythonInterpreter interpreter =
-          rootfs.isPresent() && python.equals(BuildRequest.DEFAULT_PYTHON)
+          rootfs.isPresent() && python.equals(PythonInterpreter.DEFAULT_PROGRAM)
               ? discovery.resolveOrNewest(python, discovery::findOnePerMinor)
               : discovery.resolve(python);
       interpretersByPath.putIfAbsent(interpreter.executable(), interpreter);
@@ -340,7 +340,7 @@ public final class TargetSystemFactory {
     PythonDiscovery discovery =
         trustedDiscovery(new ProjectPythonFinder(inputs, resources.environment()));
     List<PythonInterpreter> interpreters = new ArrayList<>(discovery.findAll());
-    ExceptionTranslator.tryGet(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON))
+    ExceptionTranslator.tryGet(() -> discovery.resolve(PythonInterpreter.DEFAULT_PROGRAM))
         .ifPresent(interpreters::add);
     return interpreters;
   }

@@ -99,7 +99,7 @@ public record VerificationPythonFinder(
         new PythonDiscovery(projectFinder.trustedEnvironment(), fileCache, rootfs);
     List<PythonInterpreter> interpreters =
         new ArrayList<>(
-            request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
+            request.pythonsOrDefault().equals(List.of(PythonInterpreter.DEFAULT_PROGRAM))
                 ? discover(projectFinder, discovery, scope, listener)
                 : request.pythons().stream().map(discovery::resolve).distinct().toList());
     PythonInterpreter compatiblePython = firstCompatible(request.requirements(), interpreters);
@@ -125,7 +125,9 @@ public record VerificationPythonFinder(
     List<PythonInterpreter> installedPythons = scope == Scope.ALL ? discovery.findAll() : List.of();
     PythonInterpreter defaultPython =
         discovery.resolveOrNewest(
-            rootfs.isPresent() ? BuildRequest.DEFAULT_PYTHON : projectFinder.defaultExecutable(),
+            rootfs.isPresent()
+                ? PythonInterpreter.DEFAULT_PROGRAM
+                : projectFinder.defaultExecutable(),
             () -> installedPythons);
     // If the user passed `--python`, ignore the Python version that the project's files request.
     // This applies even to a plain `--python python3`.

@@ -45,6 +45,8 @@ public record PythonInterpreter(
     SortedMap<String, String> markers,
     PythonFingerprint identity,
     ProgramRunner programRunner) {
+  /// The interpreter to use if the user specifies none.
+  public static final String DEFAULT_PROGRAM = "python3";
 
   /// Finds an interpreter on the host and runs it to collect its properties.
   ///

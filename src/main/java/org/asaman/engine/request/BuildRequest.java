@@ -9,6 +9,7 @@ import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.engine.python.PythonInterpreter;
 
 /// The inputs and options of one run of the build engine.
 ///
@@ -33,9 +34,6 @@ public record BuildRequest(
     CommandLineIndexOptions index,
     RemoteServerOptions servers,
     DependencySelectionOptions packages) {
-
-  /// The interpreter to use if the user specifies none.
-  public static final String DEFAULT_PYTHON = "python3";
 
   public BuildRequest {
     requirements = List.copyOf(requirements);
@@ -196,6 +194,6 @@ public record BuildRequest(
   }
 
   public List<String> pythonsOrDefault() {
-    return pythons.isEmpty() ? List.of(DEFAULT_PYTHON) : pythons;
+    return pythons.isEmpty() ? List.of(PythonInterpreter.DEFAULT_PROGRAM) : pythons;
   }
 }

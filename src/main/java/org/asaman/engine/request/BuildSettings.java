@@ -9,6 +9,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// The build options that apply to all packages.
 ///
@@ -32,16 +33,9 @@ public record BuildSettings(
     WheelRepairSettings repair,
     ToolchainOptions toolchain,
     FailedBuildPolicy failedBuilds) {
-  /// The default `SOURCE_DATE_EPOCH`. It is a fixed date (29 June 2011), so that wheels do not
-  /// depend on when they were built.
-  public static final long DEFAULT_EPOCH = 1309379017L;
-
-  /// The end of the year 2107, which is the latest timestamp that a ZIP file can store.
-  public static final long MAX_EPOCH = 4_354_819_199L;
-
   static BuildSettings defaults(Path output) {
     return new BuildSettings(
-        DEFAULT_EPOCH,
+        WheelTimes.DEFAULT_EPOCH,
         output,
         /* jobs= */ Runtime.getRuntime().availableProcessors(),
         /* cutoff= */ Optional.empty(),
@@ -89,7 +83,7 @@ public record BuildSettings(
   public BuildSettings withConfig(ProjectConfig config) {
     return forRebuild(
         output,
-        readEpoch(config).orElse(DEFAULT_EPOCH),
+        readEpoch(config).orElse(WheelTimes.DEFAULT_EPOCH),
         buildDeps,
         new WheelRepairSettings(
             config

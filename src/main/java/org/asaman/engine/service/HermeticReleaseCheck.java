@@ -12,7 +12,6 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.platform.LinuxTargetPlatform;
@@ -27,6 +26,7 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
@@ -223,6 +223,6 @@ record HermeticReleaseCheck(
   }
 
   private Path lockFile() {
-    return BuildLockFile.pathForProject(projectFolder());
+    return BuildLockPaths.pathForProject(projectFolder());
   }
 }

@@ -10,7 +10,7 @@ import org.asaman.engine.execution.remote.BuildServer;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.problem.AsamanException;
@@ -83,7 +83,7 @@ final class RemoteBuildConnections implements AutoCloseable {
       RemoteConnectionOptions options, Map<String, String> environment) {
     return options.url().tls() && options.caCertificates().isEmpty()
         ? options.withCaCertificates(
-            PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment)
+            PipConfiguration.of(PythonInterpreter.DEFAULT_PROGRAM, environment)
                 .caCertificates()
                 .findBundle(environment))
         : options;

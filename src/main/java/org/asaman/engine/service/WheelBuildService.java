@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -245,7 +244,7 @@ public final class WheelBuildService implements AutoCloseable {
   /// build records to the output folder.
   public BuildResult run(BuildRequest request, ProgressListener listener)
       throws InterruptedException {
-    ProgressListener progress = deduplicateMessages(listener);
+    ProgressListener progress = ProgressListener.withoutRepeats(listener);
     return HermeticReleaseCheck.runOrRestart(
         request,
         progress,
@@ -358,7 +357,7 @@ public final class WheelBuildService implements AutoCloseable {
           callbackFactory,
       ProgressListener progress)
       throws InterruptedException {
-    ProgressListener listener = deduplicateMessages(progress);
+    ProgressListener listener = ProgressListener.withoutRepeats(progress);
     return HermeticReleaseCheck.runOrRestart(
         request,
         listener,
@@ -486,7 +485,10 @@ public final class WheelBuildService implements AutoCloseable {
       ProgressListener progress)
       throws InterruptedException {
     return lock(
-        newPlanner(request, deduplicateMessages(progress)), request, updateOptions, beforeWrite);
+        newPlanner(request, ProgressListener.withoutRepeats(progress)),
+        request,
+        updateOptions,
+        beforeWrite);
   }
 
   private LockResult lock(
@@ -519,7 +521,7 @@ public final class WheelBuildService implements AutoCloseable {
   /// @return the digests of the files in the archive, by name
   public SortedMap<String, Digest> bundle(
       BuildRequest request, Path output, ProgressListener progress) throws InterruptedException {
-    ProgressListener listener = deduplicateMessages(progress);
+    ProgressListener listener = ProgressListener.withoutRepeats(progress);
     BuildPlanner planner = newPlanner(request, listener);
     BuildPlan plan = requireSinglePlan(planner, request);
     List<Release> releases =
@@ -662,7 +664,8 @@ public final class WheelBuildService implements AutoCloseable {
       ProgressListener listener)
       throws InterruptedException {
     warnAboutUnsafeSetup(request, listener);
-    BuildPlanner planner = new BuildPlanner(resources, selection, deduplicateMessages(listener));
+    BuildPlanner planner =
+        new BuildPlanner(resources, selection, ProgressListener.withoutRepeats(listener));
     return openRebuildSession(
         planner, planner.planVerification(request, Optional.empty(), pythonScope));
   }
@@ -676,7 +679,7 @@ public final class WheelBuildService implements AutoCloseable {
       VerificationPythonFinder.Scope pythonScope,
       ProgressListener listener)
       throws InterruptedException {
-    BuildPlanner planner = newPlanner(request, deduplicateMessages(listener));
+    BuildPlanner planner = newPlanner(request, ProgressListener.withoutRepeats(listener));
     return openRebuildSession(
         planner, planner.planVerification(request, Optional.of(input), pythonScope));
   }
@@ -698,19 +701,6 @@ public final class WheelBuildService implements AutoCloseable {
             .toList(),
         PackageIndexClients.of(firstPlan, resources, listener).sdistIndex(),
         connections);
-  }
-
-  /// Wraps a listener so that it receives each distinct note and warning only once.
-  public static ProgressListener deduplicateMessages(ProgressListener listener) {
-    Set<ProgressEvent> seenMessages = ConcurrentHashMap.newKeySet();
-    return event -> {
-      if (!(event instanceof ProgressEvent.Note
-              || event instanceof ProgressEvent.VerboseMessage
-              || event instanceof ProgressEvent.Warning)
-          || seenMessages.add(event)) {
-        listener.onEvent(event);
-      }
-    };
   }
 
   /// Warns if other users can replace the cache folder, or if builds run without a sandbox.

@@ -8,6 +8,7 @@ import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.CondaToolchainProvider;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.PinnedToolchain;
+import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
@@ -61,7 +62,9 @@ final class HermeticTargetSystem implements TargetSystem {
             resources.environment(),
             sharedRootfs,
             resources.fileCache());
-    this.python = sharedToolchain.spec().buildStrategy().targetInterpreter(toolPython);
+    this.python =
+        NativeOrCrossBuildStrategy.of(sharedToolchain.spec().platform())
+            .targetInterpreter(toolPython);
     this.pinValidator = new CondaPinValidator(store, conda, python.markers());
   }
 

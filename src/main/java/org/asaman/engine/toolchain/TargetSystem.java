@@ -93,7 +93,7 @@ public sealed interface TargetSystem
 
   default NativeOrCrossBuildStrategy buildStrategy() {
     return toolchain()
-        .map(toolchain -> toolchain.spec().buildStrategy())
+        .map(toolchain -> NativeOrCrossBuildStrategy.of(toolchain.spec().platform()))
         .orElse(NativeOrCrossBuildStrategy.NATIVE);
   }
 

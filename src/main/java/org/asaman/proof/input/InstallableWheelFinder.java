@@ -32,7 +32,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationScope;
+import org.asaman.proof.result.WheelVerificationResult;
 
 /// Finds every wheel of a dependency that the lock file allows and that an installer could pick.
 ///
@@ -68,6 +70,17 @@ public record InstallableWheelFinder(
       Map<String, String> yanked) {
     static final WheelSelection NONE =
         new WheelSelection(List.of(), List.of(), List.of(), Map.of());
+
+    /// Returns an error for each locked file to report as missing from the package index.
+    public List<WheelVerificationResult> describeMissingFiles(Release release) {
+      // If a wheel is missing, the release already gets an error, so a second error for the sdist
+      // would be redundant.
+      boolean lacksWheel = missing.stream().anyMatch(file -> file.filename().endsWith(".whl"));
+      return missing.stream()
+          .filter(file -> !lacksWheel || !DistributionFileId.isSdist(file.filename()))
+          .map(file -> file.toUnknownResult(release))
+          .toList();
+    }
 
     /// Returns a copy in which every wheel is marked as skipped because of `no-binary`.
     public WheelSelection withAllWheelsSkipped() {

@@ -10,7 +10,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistCandidate;
-import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.BuildOutputFolders;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -43,7 +43,7 @@ public record LocalSdistPair(WheelToVerify.OnDisk wheel, Path sdist, boolean isN
     return ProjectDependencyFiles.glob(directory, "*.tar.gz").stream()
         .filter(file -> fits(wheel.path(), file))
         .findFirst()
-        .filter(_ -> !ExpectedBuildInputsFinder.containsBuiltWheels(directory))
+        .filter(_ -> !BuildOutputFolders.containsBuiltWheels(directory))
         .filter(_ -> !isDependency(wheel.release(), directory.toAbsolutePath().normalize()))
         .map(sdist -> new LocalSdistPair(wheel, sdist, /* isNamed= */ false));
   }

@@ -3,7 +3,7 @@ package org.asaman.proof.input;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.DependencyFileCache;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.applock.OutdatedLockCheck;
@@ -14,7 +14,7 @@ import org.asaman.proof.result.UnreviewedFile;
 /// Finds the lock files that are out of date with their manifest, such as `pyproject.toml`. Tools
 /// such as `uv run` would then resolve again, and could install versions that nobody has checked.
 public record OutdatedLockFinder(
-    ParsedProjectFileCache files, PythonInterpreter python, ProgressListener listener) {
+    DependencyFileCache files, PythonInterpreter python, ProgressListener listener) {
   /// Returns an [UnreviewedFile] if the lock file is, or may be, out of date.
   ///
   /// @param hasNewDeclarations whether the manifest is known to have gained a dependency

@@ -14,8 +14,8 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.plan.DependencyFileCache;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
-import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.python.RequestedPythonVersion;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -109,7 +109,7 @@ public record ProjectSnapshot(Path file, Path root, Optional<LocalGitRevision> r
       Map<String, String> markers,
       GroupAndExtraSelection selection) {
     extractIncludedFiles(new DependencyFileReader(environment, () -> markers, selection));
-    return new ParsedProjectFileCache(environment, selection).selectAllowingUnhashed(file, markers);
+    return new DependencyFileCache(environment, selection).selectAllowingUnhashed(file, markers);
   }
 
   /// Returns the requirements to build, for all Pythons and platforms.

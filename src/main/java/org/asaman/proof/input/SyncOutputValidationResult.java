@@ -2,6 +2,8 @@ package org.asaman.proof.input;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
@@ -17,4 +19,15 @@ public record SyncOutputValidationResult(
     List<WheelsFromAsamanSync> wheels,
     List<WheelVerificationResult> fileFailures,
     VerificationScope skippedItems,
-    Map<Release, UpdateCheckResult> updates) {}
+    Map<Release, UpdateCheckResult> updates) {
+
+  /// Returns the wheels in this run that asaman built, including those from `asaman sync`.
+  public List<WheelWithBuildRecord> locallyBuiltWheels(VerifyTargets targets) {
+    return Stream.concat(
+            targets.wheelsWithRecords().stream(),
+            wheels.stream()
+                .flatMap(synced -> synced.builtWheels().stream())
+                .map(builtWheel -> builtWheel.rebuildRequest().wheel()))
+        .toList();
+  }
+}

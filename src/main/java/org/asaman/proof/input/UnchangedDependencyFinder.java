@@ -19,7 +19,6 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.python.RequestedPythonVersion;
-import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.BooleanVerificationSetting;
@@ -53,7 +52,7 @@ final class UnchangedDependencyFinder {
     List<DependencyToVerify> baselineDependencies = new ArrayList<>();
     Set<Release> releasesToRecheck = new HashSet<>();
     Map<Path, Set<List<?>>> baselineKeysByProject = new HashMap<>();
-    ProgressListener deduplicatingListener = WheelBuildService.deduplicateMessages(reader.listener);
+    ProgressListener deduplicatingListener = ProgressListener.withoutRepeats(reader.listener);
     for (InterpreterFilteredRequirements input : inputs) {
       List<DependencyToVerify> inputBaseline =
           reader.readAtMergeBase(

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.FolderArgumentExpander;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.BuildOutputFolders;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.SyncCommandConfig;
@@ -93,7 +93,7 @@ public final class VerifyCommandArgumentParser {
       targets.wheelsAndRecipes.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
       throwUsageIf(
-          ExpectedBuildInputsFinder.isOutputFolder(path),
+          BuildOutputFolders.isOutputFolder(path),
           path + " is both a directory of built wheels and a virtual environment",
           Hint.of("find out who put pyvenv.cfg or the wheels there, and remove them"));
       addEnvironment(VirtualEnvironment.of(path));
@@ -176,7 +176,7 @@ public final class VerifyCommandArgumentParser {
     // Ignore lock files inside a build output directory, so that whoever built the wheels cannot
     // choose what they are verified against.
     if (VirtualEnvironment.isEnvironment(directory)
-        || (!isWorkingDirectory && ExpectedBuildInputsFinder.isOutputFolder(directory))) {
+        || (!isWorkingDirectory && BuildOutputFolders.isOutputFolder(directory))) {
       return List.of();
     }
     List<Path> projectFiles = findProjectFiles(directory);

@@ -218,16 +218,6 @@ public record VerifyTargets(
     return localSdists.stream().anyMatch(pair -> pair.wheel().equals(wheel));
   }
 
-  /// Returns the wheels in this run that asaman built, including those from `asaman sync`.
-  public List<WheelWithBuildRecord> locallyBuiltWheels(SyncOutputValidationResult syncResults) {
-    return Stream.concat(
-            wheelsWithRecords.stream(),
-            syncResults.wheels().stream()
-                .flatMap(wheels -> wheels.builtWheels().stream())
-                .map(builtWheel -> builtWheel.rebuildRequest().wheel()))
-        .toList();
-  }
-
   /// Collects the targets of a new [VerifyTargets].
   static final class Builder {
     final List<Path> dependencyFiles = new ArrayList<>();

@@ -11,12 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
-import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -59,16 +56,17 @@ public final class VerifyTargetsResolver {
 
   /// Collects the releases to verify from the lock and requirements files. For a package named on
   /// the command line without a version, selects the newest release.
-  public void resolve(WheelBuildService.RebuildSession session, ProgressListener listener) {
+  public void resolve(CheckSession session, ProgressListener listener) {
     for (ProjectName name : targets.unversionedProjects) {
       Release release = NewestReleaseFinder.find(name, session.index(), session.python());
       listener.note("verifying " + release.displayName() + ", the newest release for this Python");
       targets.dependencies.add(DependencyToVerify.of(release));
     }
-    DiskCacheStore store = session.rebuilders().getFirst().store();
     for (LocalSdistPair pair : targets.localSdists) {
       Collections.replaceAll(
-          targets.wheelsAndRecipes, pair.wheel(), pair.resolve(session.index(), store, listener));
+          targets.wheelsAndRecipes,
+          pair.wheel(),
+          pair.resolve(session.index(), session.store(), listener));
     }
     List<InterpreterFilteredRequirements> inputs = session.inputs();
     inputs.stream()
@@ -82,7 +80,7 @@ public final class VerifyTargetsResolver {
         .allMatch(List::isEmpty)) {
       SkippedRequirementCollector.requireNonEmptyInputs(inputs);
     }
-    collectNoBinaryProjects(inputs, session.rebuilders().getFirst());
+    collectNoBinaryProjects(inputs, session);
     inputs.forEach(input -> addLines(input, input.lines()));
     removeDuplicateDependencies();
     warnOfUnreadFiles(inputs, listener);
@@ -91,7 +89,7 @@ public final class VerifyTargetsResolver {
   /// Collects the projects whose published wheels are never installed because of `no-binary`, and
   /// so need no verification.
   private void collectNoBinaryProjects(
-      List<InterpreterFilteredRequirements> inputs, PublishedWheelRebuilder rebuilder) {
+      List<InterpreterFilteredRequirements> inputs, CheckSession session) {
     // A project's wheels must still be verified if any other file or argument allows them.
     Set<ProjectName> projectsUsingWheels = new HashSet<>();
     targets.dependencies.forEach(
@@ -104,7 +102,7 @@ public final class VerifyTargetsResolver {
       boolean isNoBinaryEffective =
           !noBinaryNames.isEmpty()
               && (DependencyFileReader.isLock(input.path())
-                  ? rebuilder.uv().canParseProjectSettings(input.path())
+                  ? session.isReadableByUv().test(input.path())
                   : inputs.stream()
                       .filter(otherInput -> !otherInput.path().equals(input.path()))
                       .noneMatch(VerifyTargetsResolver::mayOverrideNoBinary));
@@ -144,15 +142,13 @@ public final class VerifyTargetsResolver {
   /// Skips the dependencies that are unchanged since the revision given with `--since`. Must be
   /// called after [#resolve].
   public void skipUnchanged(
-      WheelBuildService.RebuildSession session,
-      GroupAndExtraSelection selection,
-      DiskCacheStore store,
-      ProgressListener listener) {
+      CheckSession session, GroupAndExtraSelection selection, ProgressListener listener) {
     if (targets.baseline.isEmpty()) {
       return;
     }
     ProjectComparer reader =
-        new ProjectComparer(targets.baseline.get(), session.python(), selection, store, listener);
+        new ProjectComparer(
+            targets.baseline.get(), session.python(), selection, session.store(), listener);
     difference =
         Optional.of(
             new UnchangedDependencyFinder(reader, otherPlatformReleases).compare(session.inputs()));
@@ -183,10 +179,7 @@ public final class VerifyTargetsResolver {
   /// Like [#resolve], but collects only the requirements that were added or changed since the
   /// baseline, for all platforms.
   public void resolveUpdates(
-      WheelBuildService.RebuildSession session,
-      GroupAndExtraSelection selection,
-      DiskCacheStore store,
-      ProgressListener listener) {
+      CheckSession session, GroupAndExtraSelection selection, ProgressListener listener) {
     resolve(session, listener);
     addOtherPlatforms(session.inputs(), selection);
     session
@@ -195,7 +188,7 @@ public final class VerifyTargetsResolver {
     removeDuplicateDependencies();
     ProjectComparer reader =
         new ProjectComparer(
-            targets.baseline.orElseThrow(), session.python(), selection, store, listener);
+            targets.baseline.orElseThrow(), session.python(), selection, session.store(), listener);
     LockFileUpdateFinder finder = new LockFileUpdateFinder(session.inputs(), reader);
     difference = Optional.of(finder.toDifference());
     Set<List<?>> gainedKeys =

@@ -348,4 +348,20 @@ public record WheelVerificationResult(
     Optional<UpdateCheckResult> update = update();
     Optional<StatedFact> statedFact = statedFact();
   }
+
+  /// Returns the result for a release that has only an sdist.
+  public static WheelVerificationResult ofNoWheel(Release release) {
+    return new VerificationErrorClassification(VerificationResultCause.NO_WHEEL, false)
+        .toVerificationResult(release);
+  }
+
+  /// Returns a copy with the dependency's position in the lock file and, if the wheel was yanked,
+  /// the reason.
+  public WheelVerificationResult withListing(
+      DependencyToVerify dependency, Map<String, String> yankReasonsByFileName) {
+    Optional<String> yankReason =
+        Optional.ofNullable(yankReasonsByFileName.get(artifact().filename()));
+    return withRequirementLocation(dependency.listedAt())
+        .withPublication(publication().withYankReasonAndCapabilities(yankReason, List.of()));
+  }
 }

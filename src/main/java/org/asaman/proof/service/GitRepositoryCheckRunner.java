@@ -25,6 +25,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
+import org.asaman.proof.check.commit.SandboxedSourceBuilder;
 import org.asaman.proof.check.commit.UncommittedFileInWheelDetector;
 import org.asaman.proof.check.commit.WheelBuiltFromCommitCheck;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
@@ -209,7 +210,11 @@ final class GitRepositoryCheckRunner {
               (_, files, commit, projectDirectory) -> {
                 ReleaseToCommitComparer.ComparisonResult fileComparison =
                     ReleaseToCommitComparer.compare(
-                        release, files, commit, projectDirectory, rebuilders, config);
+                        release,
+                        files,
+                        commit,
+                        projectDirectory,
+                        SandboxedSourceBuilder.listFor(rebuilders, config));
                 Optional<WheelBuiltFromCommitCheck> buildComparer =
                     rebuilders.stream()
                         .findFirst()

@@ -21,6 +21,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.buildrecord.BuildRecordComparison;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.RecordedBuild;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.WheelBuildService;
@@ -409,7 +410,7 @@ record LocallyBuiltWheelVerifier(
                 new BuildInputOrigin(
                     lockStatus,
                     expectedInputs.authoritativeFile().toString(),
-                    request.wheel().unpinnedOptions(expectedInputs),
+                    new RecordedBuild(request.wheel()).unpinnedOptions(expectedInputs),
                     rebuildRecord,
                     Optional.empty())));
   }

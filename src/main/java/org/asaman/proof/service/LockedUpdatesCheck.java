@@ -33,7 +33,7 @@ record LockedUpdatesCheck(
     VerifyTargets targets,
     PythonInterpreter python,
     UpdateCheckRunner updateCheck,
-    VerifyOptions options) {
+    boolean checksAllPlatforms) {
   private static final int MAX_CONCURRENT_REQUESTS = 8;
 
   /// The outcome of finding the index of one dependency. Both `indexes` and `failure` are empty if
@@ -45,8 +45,7 @@ record LockedUpdatesCheck(
 
   List<CheckedRelease> run(List<DependencyToVerify> dependencies) throws InterruptedException {
     ReleaseIndexFinder finder =
-        new ReleaseIndexFinder(
-            updateCheck.index(), changes().indexes(), updateCheck.buildService().environment());
+        new ReleaseIndexFinder(updateCheck.index(), changes().indexes(), updateCheck.environment());
     List<IndexLookup> lookups =
         ParallelTasks.map(
             MAX_CONCURRENT_REQUESTS, dependencies, dependency -> lookUp(finder, dependency));
@@ -101,20 +100,20 @@ record LockedUpdatesCheck(
       List<DependencyToVerify> dependencies,
       ReleaseIndexFinder indexFinder)
       throws InterruptedException {
-    DiskCacheStore store = updateCheck.buildService().store();
+    DiskCacheStore store = updateCheck.store();
     InstallableWheelFinder finder =
         new InstallableWheelFinder(
             store,
             index,
             new InstallableWheelNameMatcher(python),
             PublishedDistributionFetcher.WheelFilter.BEST,
-            options.checksAllPlatforms());
+            checksAllPlatforms);
     return new PublishedUpdateCheck(
             new UpdateFileSelector(finder, python, targets.resolvedInputs()),
             changes(),
             dependency -> findNewPin(dependency, indexFinder),
             new WheelToSdistQuickCheck(
-                new PublishedDistributionFetcher(store, index), options.asamanVersion()),
+                new PublishedDistributionFetcher(store, index), updateCheck.asamanVersion()),
             updateCheck.start(index),
             updateCheck.listener())
         .run(dependencies);
@@ -132,7 +131,7 @@ record LockedUpdatesCheck(
                         && old.hashes().containsAll(dependency.hashes())))
         .map(place ->
             PackageHistory.NewPin.of(
-                Path.of(place.file()), dependency, options.policy().config(), indexFinder));
+                Path.of(place.file()), dependency, updateCheck.verifyConfig(), indexFinder));
   }
 
   private static CheckedRelease addIndexChange(CheckedRelease release, IndexChange change) {

@@ -144,20 +144,20 @@ record PublishedUpdateCheck(
     Optional<DependencyToVerify> replaced = changes.findReplacedDependency(dependency);
     try {
       UpdateFileSelector.Selection files = selector.select(dependency, replaced, otherWheels);
-      ReleaseVerificationPlan plan =
-          ReleaseVerificationPlan.forDependency(dependency, _ -> files.wheels());
-      List<WheelVerificationResult> results = new ArrayList<>(plan.knownResults());
+      InstallableWheelFinder.WheelSelection selection = files.wheels();
+      List<WheelVerificationResult> results =
+          new ArrayList<>(selection.describeMissingFiles(dependency.release()));
       results.removeIf(result -> result.hasCause(VerificationResultCause.NO_WHEEL));
       Map<WheelToVerify, WheelVerificationResult> wheels =
-          quickCheck.check(plan.wheels(), archives.files());
+          quickCheck.check(List.copyOf(selection.wheels()), archives.files());
       results.addAll(wheels.values());
       if (!files.sdists().isEmpty()) {
-        results.addAll(ReleaseVerificationPlan.forSdistOnly(dependency).knownResults());
+        results.add(WheelVerificationResult.ofNoWheel(dependency.release()));
       }
       return new CheckedRelease(
           dependency,
           results.stream()
-              .map(plan::addLocationAndYankReason)
+              .map(result -> result.withListing(dependency, selection.yanked()))
               .map(result -> markUnread(result, replaced))
               .toList(),
           listUpdates(
@@ -165,7 +165,7 @@ record PublishedUpdateCheck(
               files,
               otherWheels,
               wheel -> Objects.requireNonNull(wheels.get(wheel)).isScreened()),
-          plan.skippedItems());
+          selection.leftOut());
     } catch (AsamanException e) {
       return CheckedRelease.ofFailure(dependency, replaced, e.problem());
     }

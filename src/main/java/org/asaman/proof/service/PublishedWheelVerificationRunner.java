@@ -13,8 +13,8 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.DependencyFileCache;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
-import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.BooleanVerificationSetting;
@@ -57,7 +57,7 @@ final class PublishedWheelVerificationRunner {
   private final InstallableWheelListCache wheelListCache;
   private final WheelVerificationPipeline pipeline;
   private final UpdateCheckRunner updateCheck;
-  private final ParsedProjectFileCache parsedFiles;
+  private final DependencyFileCache parsedFiles;
   private final List<VerificationScope.SkippedItem> skippedItems = new ArrayList<>();
 
   PublishedWheelVerificationRunner(
@@ -65,7 +65,7 @@ final class PublishedWheelVerificationRunner {
       WheelBuildService.RebuildSession session,
       WheelVerificationPipeline pipeline,
       UpdateCheckRunner updateCheck,
-      ParsedProjectFileCache parsedFiles,
+      DependencyFileCache parsedFiles,
       VerifyOptions options,
       ProgressListener listener) {
     this.targets = targets;
@@ -208,7 +208,8 @@ final class PublishedWheelVerificationRunner {
   /// could not be read, or if `results` has nothing for the release yet.
   private void addUpdateResults(List<WheelVerificationResult> results) throws InterruptedException {
     ProjectDifference changes = targets.difference().orElseThrow();
-    LockedUpdatesCheck check = new LockedUpdatesCheck(targets, python, updateCheck, options);
+    LockedUpdatesCheck check =
+        new LockedUpdatesCheck(targets, python, updateCheck, options.checksAllPlatforms());
     for (PublishedUpdateCheck.CheckedRelease release :
         new UpdateRequirementsCheck(targets, parsedFiles, python, fetcher)
             .run(

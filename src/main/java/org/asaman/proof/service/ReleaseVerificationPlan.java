@@ -5,19 +5,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.InstallableWheelFinder;
-import org.asaman.proof.input.UnavailableDistributionFile;
 import org.asaman.proof.input.UnchangedDependencies;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DependencyToVerify;
-import org.asaman.proof.result.DistributionFileId;
 import org.asaman.proof.result.VerificationErrorClassification;
-import org.asaman.proof.result.VerificationResultCause;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 
@@ -57,9 +53,7 @@ record ReleaseVerificationPlan(
       List<WheelVerificationResult> knownResults =
           selection.wheels().isEmpty() && selection.missing().isEmpty()
               ? forSdistOnly(dependency).knownResults()
-              : selectMissingFilesToReport(selection)
-                  .map(file -> file.toUnknownResult(release))
-                  .toList();
+              : selection.describeMissingFiles(release);
       List<WheelToVerify> wheels = List.copyOf(selection.wheels());
       return new ReleaseVerificationPlan(
           dependency,
@@ -77,10 +71,7 @@ record ReleaseVerificationPlan(
   }
 
   static ReleaseVerificationPlan forSdistOnly(DependencyToVerify dependency) {
-    return forKnownResult(
-        dependency,
-        new VerificationErrorClassification(VerificationResultCause.NO_WHEEL, false)
-            .toVerificationResult(dependency.release()));
+    return forKnownResult(dependency, WheelVerificationResult.ofNoWheel(dependency.release()));
   }
 
   static ReleaseVerificationPlan forKnownResult(
@@ -92,17 +83,6 @@ record ReleaseVerificationPlan(
 
   Release release() {
     return dependency.release();
-  }
-
-  /// Returns the locked files to report as missing from the package index.
-  private static Stream<UnavailableDistributionFile> selectMissingFilesToReport(
-      InstallableWheelFinder.WheelSelection selection) {
-    // If a wheel is missing, the release already gets an error, so a second error for the sdist
-    // would be redundant.
-    boolean lacksWheel =
-        selection.missing().stream().anyMatch(file -> file.filename().endsWith(".whl"));
-    return selection.missing().stream()
-        .filter(file -> !lacksWheel || !DistributionFileId.isSdist(file.filename()));
   }
 
   /// Returns a copy of this plan without the wheels that were already locked at the Git revision
@@ -132,15 +112,5 @@ record ReleaseVerificationPlan(
 
   boolean isEmpty() {
     return wheels.isEmpty() && knownResults.isEmpty();
-  }
-
-  /// Returns a copy of the result with the dependency's position in the lock file and, if the wheel
-  /// was yanked, the reason.
-  WheelVerificationResult addLocationAndYankReason(WheelVerificationResult result) {
-    Optional<String> yankReason =
-        Optional.ofNullable(yankReasonsByFileName.get(result.artifact().filename()));
-    return result
-        .withRequirementLocation(dependency.listedAt())
-        .withPublication(result.publication().withYankReasonAndCapabilities(yankReason, List.of()));
   }
 }

@@ -4,17 +4,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.source.git.GitRetryPolicy;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.commit.SourceBuilder;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.update.PackageUpdate;
 import org.asaman.proof.check.update.UpdateCheck;
@@ -24,12 +23,14 @@ import org.asaman.proof.result.UpdateCheckResult;
 /// Sets up the [UpdateCheck] for one run.
 ///
 /// @param builders supplies a builder for each Python; none if this run does not build
+/// @param pythons supplies the installed Pythons
 public record UpdateCheckRunner(
-    WheelBuildService buildService,
+    String asamanVersion,
+    DiskCacheStore store,
+    Map<String, String> environment,
     PackageIndexClient index,
-    Supplier<List<PublishedWheelRebuilder>> builders,
-    BuildRequest request,
-    ProjectConfig config,
+    Supplier<List<SourceBuilder>> builders,
+    Supplier<List<PythonInterpreter>> pythons,
     VerificationConfig verifyConfig,
     ProgressListener listener) {
   /// Checks the updates, and returns one result per release. Local version labels are stripped from
@@ -48,21 +49,17 @@ public record UpdateCheckRunner(
     listener.onEvent(new ProgressEvent.Stage("comparing updates with their repositories"));
     return new UpdateCheck(
         new UpdateCheck.Resources(
-            new PublishedDistributionFetcher(buildService.store(), updateIndex),
+            new PublishedDistributionFetcher(store, updateIndex),
             new Lazy<>(() ->
                 new GitRepositoryCheck(
-                    buildService.store(),
+                    store,
                     updateIndex,
                     verifyConfig.repository(),
-                    buildService.environment(),
+                    environment,
                     listener,
                     GitRetryPolicy.FAIL_FAST)),
             builders,
-            new Lazy<>(() ->
-                buildService
-                    .newPlanner(request, _ -> {})
-                    .findVerificationPythons(request.withPythons(List.of()))),
-            config,
+            pythons,
             verifyConfig.repository()));
   }
 }

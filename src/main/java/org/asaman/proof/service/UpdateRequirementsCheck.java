@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.DependencyFileCache;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DirectDependencies;
@@ -33,7 +33,7 @@ import org.asaman.proof.service.PublishedUpdateCheck.CheckedRelease;
 /// facts depend on the project, and not only on the release.
 record UpdateRequirementsCheck(
     VerifyTargets targets,
-    ParsedProjectFileCache files,
+    DependencyFileCache files,
     PythonInterpreter python,
     PublishedDistributionFetcher fetcher) {
   /// Returns the releases with the facts on their hidden and unpinned dependencies added, and with

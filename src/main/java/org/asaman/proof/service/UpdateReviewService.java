@@ -12,13 +12,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.plan.DependencyFileCache;
 import org.asaman.engine.plan.packagemanager.ProjectCooldown;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.compare.diff.JvmHeapTrimmer;
+import org.asaman.proof.input.CheckSession;
+import org.asaman.proof.input.LockedReleaseFinder;
 import org.asaman.proof.input.OutdatedLockFinder;
 import org.asaman.proof.input.ProjectDifference;
 import org.asaman.proof.input.PublishedDistributionFetcher;
@@ -33,26 +33,19 @@ import org.asaman.proof.result.UpdateCheckResult;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.gate.Outcome;
+import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// The entry point of `asaman review`. Compares each release that was added to a lock file with its
 /// sdist, and runs the [UpdateCheck] on it. Builds nothing.
 public final class UpdateReviewService {
-  private final WheelBuildService buildService;
-  private final ProgressListener listener;
-
   /// Caches the results of earlier [#review] calls, because one change often adds the same release
   /// to several lock files.
   private final Map<List<?>, PublishedUpdateCheck.CheckedRelease> checkedReleases = new HashMap<>();
 
   /// The result of one [#review] call.
   public record Review(VerificationRunResult verification, VerifyTargets targets) {}
-
-  public UpdateReviewService(WheelBuildService buildService, ProgressListener listener) {
-    this.buildService = buildService;
-    this.listener = WheelBuildService.deduplicateMessages(listener);
-  }
 
   /// Checks each release that was added to the lock files since an earlier revision, such as the
   /// base of a pull request.
@@ -61,20 +54,21 @@ public final class UpdateReviewService {
   /// @param locksOfChangedManifests the absolute paths of the lock files whose manifest, such as
   ///   `pyproject.toml`, declares new dependencies
   public Review review(
-      VerifyTargets lockFiles, VerifyOptions options, Set<Path> locksOfChangedManifests)
+      VerifyTargets lockFiles,
+      CheckSession session,
+      UpdateCheckRunner updateCheck,
+      VerificationPolicy policy,
+      boolean checksAllPlatforms,
+      Set<Path> locksOfChangedManifests)
       throws InterruptedException {
-    try (ExecutorService _ = JvmHeapTrimmer.startTrimming();
-        WheelBuildService.RebuildSession session =
-            buildService.openRebuildSession(
-                options.buildRequest(),
-                options.groupsAndExtras(),
-                VerificationPythonFinder.Scope.TARGET_OR_DEFAULT,
-                listener)) {
+    ProgressListener listener = updateCheck.listener();
+    try (ExecutorService _ = JvmHeapTrimmer.startTrimming()) {
       VerifyTargetsResolver resolver = new VerifyTargetsResolver(lockFiles);
-      resolver.resolveUpdates(session, options.groupsAndExtras(), buildService.store(), listener);
+      resolver.resolveUpdates(session, LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS, listener);
       VerifyTargets targets = resolver.build();
-      ParsedProjectFileCache files =
-          new ParsedProjectFileCache(buildService.environment(), options.groupsAndExtras());
+      DependencyFileCache files =
+          new DependencyFileCache(
+              updateCheck.environment(), LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS);
       OutdatedLockFinder locks = new OutdatedLockFinder(files, session.python(), listener);
       List<UnreviewedFile> unreviewed = new ArrayList<>();
       for (Path file : targets.dependencyFiles()) {
@@ -87,8 +81,8 @@ public final class UpdateReviewService {
                   targets,
                   files,
                   session.python(),
-                  new PublishedDistributionFetcher(buildService.store(), session.index()))
-              .run(check(targets, session, options));
+                  new PublishedDistributionFetcher(session.store(), session.index()))
+              .run(check(targets, session, updateCheck, checksAllPlatforms));
       List<WheelVerificationResult> results = new ArrayList<>();
       releases.stream()
           .flatMap(release -> release.results().stream())
@@ -104,12 +98,15 @@ public final class UpdateReviewService {
           describeScope(targets, session.python(), releases)
               .withUnreviewedFiles(unreviewed)
               .withChanges(targets.difference().orElseThrow().listChanges());
-      return new Review(options.policy().evaluate(results, scope), targets);
+      return new Review(policy.evaluate(results, scope), targets);
     }
   }
 
   private List<PublishedUpdateCheck.CheckedRelease> check(
-      VerifyTargets targets, WheelBuildService.RebuildSession session, VerifyOptions options)
+      VerifyTargets targets,
+      CheckSession session,
+      UpdateCheckRunner updateCheck,
+      boolean checksAllPlatforms)
       throws InterruptedException {
     ProjectDifference changes = targets.difference().orElseThrow();
     Function<DependencyToVerify, List<?>> keyOf =
@@ -120,11 +117,11 @@ public final class UpdateReviewService {
                 changes
                     .findReplacedDependency(dependency)
                     .map(old -> List.of(old.release(), Set.copyOf(old.hashes()))),
-                options.policy().config().repository(),
+                updateCheck.verifyConfig().repository(),
                 dependency
                     .listedAt()
                     .map(place ->
-                        ProjectCooldown.read(Path.of(place.file()), options.policy().config())),
+                        ProjectCooldown.read(Path.of(place.file()), updateCheck.verifyConfig())),
                 session.python().version(),
                 targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name()),
                 targets.resolvedInputs().otherPlatformReleases().contains(dependency.release()));
@@ -148,17 +145,9 @@ public final class UpdateReviewService {
                         .flatMap(old -> Stream.of(update.release(), old.release())))
                 .toList());
 
-    UpdateCheckRunner updateCheck =
-        new UpdateCheckRunner(
-            buildService,
-            session.index(),
-            /* builders= */ List::of,
-            options.buildRequest(),
-            session.config(),
-            options.policy().config(),
-            listener);
     for (PublishedUpdateCheck.CheckedRelease release :
-        new LockedUpdatesCheck(targets, session.python(), updateCheck, options).run(pending)) {
+        new LockedUpdatesCheck(targets, session.python(), updateCheck, checksAllPlatforms)
+            .run(pending)) {
       releases.add(release);
       if (!release.updates().isEmpty() && !release.dependency().hashes().isEmpty()) {
         checkedReleases.put(keyOf.apply(release.dependency()), release);

@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// Detects seed packages, such as pip, that are preinstalled in a new virtual environment. Seed
 /// packages come with the Python installation, and may differ from the wheels on PyPI.
@@ -78,7 +78,7 @@ record VenvSeedPackageDetector(VenvToPublishedWheelsComparer venvComparer) {
               .map(entry ->
                   new CanonicalZipWriter.Item(entry.getName(), () -> zip.getInputStream(entry)))
               .toList(),
-          BuildSettings.DEFAULT_EPOCH);
+          WheelTimes.DEFAULT_EPOCH);
       return repackedWheel;
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);

@@ -6,7 +6,6 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.proof.compare.diff.MachineCodeProver;
-import org.asaman.proof.input.LockedReleaseFinder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.VerificationStrictness;
 import org.asaman.proof.result.policy.VerificationPolicy;
@@ -87,27 +86,6 @@ public record VerifyOptions(
         DEFAULT_MAX_BUILD_ATTEMPTS,
         WhenToRebuildWheelLocally.MISSING,
         config.trust().map(trust -> new Trust(trust, builderConnector)),
-        policy);
-  }
-
-  /// Creates the options for `asaman review`, which reads every group and extra of a lock file.
-  public static VerifyOptions forReview(
-      String asamanVersion,
-      BuildRequest buildRequest,
-      boolean checksAllPlatforms,
-      VerificationPolicy policy) {
-    return new VerifyOptions(
-        asamanVersion,
-        buildRequest,
-        LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS,
-        PublishedDistributionFetcher.WheelFilter.BEST,
-        true,
-        checksAllPlatforms,
-        Optional.empty(),
-        false,
-        DEFAULT_MAX_BUILD_ATTEMPTS,
-        WhenToRebuildWheelLocally.NEVER,
-        Optional.empty(),
         policy);
   }
 

@@ -243,7 +243,9 @@ record WheelVerificationPipeline(
               ? result.withCommitComparison(repositoryCheckRunner.get().checkWheel(wheel, result))
               : result);
     }
-    return results.stream().map(plan::addLocationAndYankReason).toList();
+    return results.stream()
+        .map(result -> result.withListing(plan.dependency(), plan.yankReasonsByFileName()))
+        .toList();
   }
 
   private WheelVerificationResult verifyWheel(

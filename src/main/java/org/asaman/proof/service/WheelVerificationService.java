@@ -20,10 +20,12 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.plan.BuildOutputFolders;
+import org.asaman.engine.plan.DependencyFileCache;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
-import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.buildrecord.RecordedBuild;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.python.PythonInterpreter;
@@ -39,8 +41,10 @@ import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
+import org.asaman.proof.check.commit.SandboxedSourceBuilder;
 import org.asaman.proof.check.venv.VenvBaseInterpreter;
 import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.proof.input.CheckSession;
 import org.asaman.proof.input.InstallableWheelFinder;
 import org.asaman.proof.input.InstallableWheelNameMatcher;
 import org.asaman.proof.input.OutdatedLockFinder;
@@ -83,6 +87,7 @@ public record WheelVerificationService(
   /// @param syncOutput the wheels from `asaman sync` to verify in addition to `targets`
   public ResultWithTargets verify(VerifyTargets targets, SyncOutputValidationResult syncOutput)
       throws InterruptedException {
+    targets.wheelsWithRecords().forEach(RecordedBuild::requireValid);
     validateOptions(targets, syncOutput);
     BuildRequest request = options.buildRequest();
     List<WheelVerificationResult> results = new ArrayList<>();
@@ -108,9 +113,9 @@ public record WheelVerificationService(
           openRebuildSession(
               VerificationPythonFinder.Scope.allIf(
                   !options.isQuickCheck() || !targets.environments().isEmpty()))) {
-        targets = resolveTargets(targets, session);
-        ParsedProjectFileCache parsedFiles =
-            new ParsedProjectFileCache(buildService.environment(), resolveGroupsAndExtras());
+        targets = resolveTargets(targets, createChecks().createSession(session));
+        DependencyFileCache parsedFiles =
+            new DependencyFileCache(buildService.environment(), resolveGroupsAndExtras());
         PublishedWheelVerificationRunner runner =
             new PublishedWheelVerificationRunner(
                 targets,
@@ -178,14 +183,18 @@ public record WheelVerificationService(
   }
 
   private UpdateCheckRunner createUpdateCheck(WheelBuildService.RebuildSession session) {
-    return new UpdateCheckRunner(
-        buildService,
-        session.index(),
-        () -> options.mayBuild() ? session.rebuilders() : List.of(),
-        options.buildRequest(),
-        session.config(),
-        options.policy().config(),
-        listener);
+    return createChecks()
+        .createUpdateCheck(
+            session.index(),
+            () ->
+                options.mayBuild()
+                    ? SandboxedSourceBuilder.listFor(session.rebuilders(), session.config())
+                    : List.of(),
+            options.policy().config());
+  }
+
+  private CheckFactory createChecks() {
+    return new CheckFactory(buildService, options.buildRequest(), listener);
   }
 
   private void validateOptions(VerifyTargets targets, SyncOutputValidationResult syncOutput) {
@@ -219,28 +228,27 @@ public record WheelVerificationService(
     if (!targets.wheelsWithRecords().isEmpty()) {
       results.addAll(
           new WheelVerificationService(
-                  buildService, options, WheelBuildService.deduplicateMessages(listener))
+                  buildService, options, ProgressListener.withoutRepeats(listener))
               .verifyWheelsWithBuildRecord(
                   targets.wheelsWithRecords(), expectedInputsFinder.get()));
     }
     for (WheelsFromAsamanSync wheels : syncOutput.wheels()) {
       results.addAll(
           new WheelVerificationService(
-                  buildService, options, WheelBuildService.deduplicateMessages(listener))
+                  buildService, options, ProgressListener.withoutRepeats(listener))
               .verifySyncedWheels(wheels));
     }
     return results;
   }
 
-  private VerifyTargets resolveTargets(
-      VerifyTargets targets, WheelBuildService.RebuildSession session) {
+  private VerifyTargets resolveTargets(VerifyTargets targets, CheckSession session) {
     VerifyTargetsResolver resolver = new VerifyTargetsResolver(targets);
     resolver.resolve(session, listener);
     if (options.checksAllPlatforms()) {
       resolver.addOtherPlatforms(session.inputs(), resolveGroupsAndExtras());
     } else {
-      ParsedProjectFileCache files =
-          new ParsedProjectFileCache(buildService.environment(), options.groupsAndExtras());
+      DependencyFileCache files =
+          new DependencyFileCache(buildService.environment(), options.groupsAndExtras());
       for (InterpreterFilteredRequirements input : session.inputs()) {
         if (DependencyFileReader.isLock(input.path())) {
           files
@@ -253,7 +261,7 @@ public record WheelVerificationService(
     }
     // With `--since`, skip unchanged packages. A package that previously applied only to other
     // platforms still needs its rebuild.
-    resolver.skipUnchanged(session, options.groupsAndExtras(), buildService.store(), listener);
+    resolver.skipUnchanged(session, options.groupsAndExtras(), listener);
     return resolver.build();
   }
 
@@ -372,7 +380,7 @@ public record WheelVerificationService(
       if (target instanceof WheelToVerify.OnDisk wheel
           && !targets.hasLocalSdist(wheel)
           && isWheelhouseByDirectory.computeIfAbsent(
-              wheel.path().resolveSibling(""), ExpectedBuildInputsFinder::containsBuiltWheels)
+              wheel.path().resolveSibling(""), BuildOutputFolders::containsBuiltWheels)
           && !expectedInputsFinder.get().isEmpty()) {
         wheelsWithoutRecord.add(
             new WheelWithoutBuildRecord(

@@ -17,7 +17,6 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.SkippedDependencyReport;
@@ -148,7 +147,7 @@ public record VerifiedFileWriter(
   /// Returns this machine's Python lazily, as it must only be started to evaluate a marker.
   private Supplier<PythonInterpreter> host() {
     return new Lazy<>(
-        () -> PythonInterpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));
+        () -> PythonInterpreter.probe(python.orElse(PythonInterpreter.DEFAULT_PROGRAM), variables));
   }
 
   private List<Selected> select(HashSource source, GroupAndExtraSelection selection) {
@@ -236,7 +235,7 @@ public record VerifiedFileWriter(
         trust.withQuorum(count),
         new TrustedBuilders.Demands(WheelMatchLevel.MATCH),
         PackageIndexClient.withoutIndex(
-            Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
+            Path.of(python.orElse(PythonInterpreter.DEFAULT_PROGRAM)), variables),
         _ -> {},
         listener);
   }

@@ -22,6 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -105,7 +106,8 @@ public final class WheelProvenanceCheck {
       return Optional.of(
           new Problem.Outdated(
               wheel.toString(),
-              "the wheel's version is not the one locked in " + BuildLockFile.pathFor(input.path()),
+              "the wheel's version is not the one locked in "
+                  + BuildLockPaths.pathFor(input.path()),
               List.of(),
               Hint.command("delete the wheel, then run", "asaman", "build", "-r", input.path())));
     }

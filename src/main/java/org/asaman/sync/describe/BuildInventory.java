@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -73,7 +72,7 @@ public record BuildInventory(
         .distinct()
         .forEach(folder -> addOutput(folder, outputs));
     Lazy<PythonInterpreter> host =
-        new Lazy<>(() -> PythonInterpreter.probe(BuildRequest.DEFAULT_PYTHON, variables));
+        new Lazy<>(() -> PythonInterpreter.probe(PythonInterpreter.DEFAULT_PROGRAM, variables));
     files.removeIf(file -> outputs.keySet().stream().anyMatch(file::startsWith));
     List<WheelBuildInputInventory> synced = new ArrayList<>();
     List<Problem> outdated = new ArrayList<>();

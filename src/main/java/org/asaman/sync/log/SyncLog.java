@@ -11,7 +11,6 @@ import java.util.function.UnaryOperator;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.RunInputs;
-import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -24,7 +23,7 @@ public final class SyncLog implements ProgressListener {
   private final ProgressListener console;
   private final Consumer<SyncChange> changes;
   private final boolean quiet;
-  private final ProgressListener withoutRepeats = WheelBuildService.deduplicateMessages(this::show);
+  private final ProgressListener withoutRepeats = ProgressListener.withoutRepeats(this::show);
   private final Set<Path> written = ConcurrentHashMap.newKeySet();
   private final Set<String> built = ConcurrentHashMap.newKeySet();
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();

@@ -6,7 +6,6 @@ import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.plan.PackageBuildPlan;
@@ -19,6 +18,7 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -231,7 +231,7 @@ public record PlannedWheel(
 
   private PinnedBuildInputsFile lockFile(boolean strict) {
     return new PinnedBuildInputsFile(
-        BuildLockFile.pathFor(target.input().path()),
+        BuildLockPaths.pathFor(target.input().path()),
         PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK,
         strict);
   }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.RecordedBuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.request.BuildDepsInstallMode;
 import org.asaman.engine.request.BuildSettings;
@@ -185,6 +186,6 @@ public final class WheelReuseCheck {
                 new WheelRepairSettings(repair.asked(), repair.strip()).equals(request.repair()))
             .orElse(record.wheel().pure() || settings.repair().isNone())
         && (!settings.buildsToolsFromSource()
-            || wheel.buildDepsMode(expected) == BuildDepsInstallMode.SOURCE);
+            || new RecordedBuild(wheel).buildDepsMode(expected) == BuildDepsInstallMode.SOURCE);
   }
 }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
@@ -19,6 +18,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -55,7 +55,7 @@ public final class ProjectFinder {
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
           && !UnixFileOwnership.readConfigIn(nearest).syncConfigs().isEmpty()
-          && BuildLockFile.findLockedInputs(folder).isEmpty()
+          && BuildLockPaths.findLockedInputs(folder).isEmpty()
           && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
       }
@@ -149,7 +149,10 @@ public final class ProjectFinder {
   public static List<ProjectLayout> in(Path folder) {
     List<ProjectLayout> layouts = withTables(folder);
     return layouts.isEmpty()
-        ? BuildLockFile.findLockedInputs(folder).stream().distinct().map(ProjectLayout::of).toList()
+        ? BuildLockPaths.findLockedInputs(folder).stream()
+            .distinct()
+            .map(ProjectLayout::of)
+            .toList()
         : layouts;
   }
 

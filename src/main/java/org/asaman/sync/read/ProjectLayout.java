@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.formats.config.ProjectConfig;
@@ -12,6 +11,7 @@ import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -155,18 +155,21 @@ public record ProjectLayout(
     List<Path> others =
         Stream.concat(
                 rootSettings.syncConfigs().stream().map(SyncCommandConfig::input),
-                BuildLockFile.findLockedInputs(input.resolveSibling("")).stream())
+                BuildLockPaths.findLockedInputs(input.resolveSibling("")).stream())
             .toList();
     for (Path other : others) {
       if (FileAccessTracker.exists(other)
           && !isSame(other, input)
-          && (isSame(BuildLockFile.pathFor(other), BuildLockFile.pathFor(input))
+          && (isSame(BuildLockPaths.pathFor(other), BuildLockPaths.pathFor(input))
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {
         throw AsamanException.badFile(
             input,
             Message.of("this file would share its generated files with " + other)
                 .withDetail(
-                    "asaman would write " + BuildLockFile.pathFor(input) + " and " + verifiedFile())
+                    "asaman would write "
+                        + BuildLockPaths.pathFor(input)
+                        + " and "
+                        + verifiedFile())
                 .withHints(Hint.of("rename " + input + " or " + other)));
       }
     }

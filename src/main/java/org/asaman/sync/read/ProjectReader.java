@@ -155,7 +155,7 @@ public final class ProjectReader {
             .withConfig(layout.settings())
             .withOutput(saved.output())
             .withEpoch(options.settings().epoch());
-    BuildLockOptions kind = BuildLockOptions.of(lock);
+    BuildLockOptions kind = lock.options();
     BuildLockOptions stated = saved.lockOptions();
     BuildRequest build = options.withRequirementsAndSettings(options.requirements(), settings);
     SyncRequest request =

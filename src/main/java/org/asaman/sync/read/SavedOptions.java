@@ -56,7 +56,7 @@ public record SavedOptions(
         choice
             .syncSettings()
             .map(DependencySelectionOptions.SyncSettings::lockOptions)
-            .orElseGet(() -> BuildLockOptions.of(lock));
+            .orElseGet(() -> lock.options());
     ProjectLayout layout = request.layout();
     if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
         || kind.pythons().isEmpty()

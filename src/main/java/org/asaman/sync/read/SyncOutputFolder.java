@@ -11,8 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.BuildOutputFolders;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
@@ -20,6 +19,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
@@ -41,7 +41,7 @@ public record SyncOutputFolder(
   public static List<SyncOutputFolder> find(Path path) {
     Path folder = path.normalize();
     boolean isLikelyOutput =
-        folder.endsWith("wheels") || ExpectedBuildInputsFinder.hasBuildRecords(folder);
+        folder.endsWith("wheels") || BuildOutputFolders.hasBuildRecords(folder);
     try {
       // Trust the settings first, as edited generated files could otherwise select a weaker check.
       Optional<SyncOutputFolder> found = findByTable(folder, isLikelyOutput);
@@ -135,7 +135,7 @@ public record SyncOutputFolder(
     return Stream.of(ancestors(Path.of(""), folder), ancestors(parent, folder))
         .flatMap(roots -> roots.stream().takeWhile(root -> !hasSyncTable(root)))
         .filter(root ->
-            !verifiedFiles(root).isEmpty() || !BuildLockFile.findLockedInputs(root).isEmpty())
+            !verifiedFiles(root).isEmpty() || !BuildLockPaths.findLockedInputs(root).isEmpty())
         .flatMap(root -> withoutTables(folder, root).stream())
         .findFirst()
         .or(() -> isLikelyOutput ? findInSubprojects(folder, parent) : Optional.empty());
@@ -173,7 +173,7 @@ public record SyncOutputFolder(
             || synced.stream()
                 .anyMatch(project ->
                     isSamePath(project.output(), folder)
-                        || (ExpectedBuildInputsFinder.hasBuildRecords(folder)
+                        || (BuildOutputFolders.hasBuildRecords(folder)
                             && hasAllWheels(folder, project.verifiedFile())))
         ? Optional.of(new SyncOutputFolder(folder, root, synced, !synced.isEmpty()))
         : Optional.empty();

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.request.BuildDepsInstallMode;
@@ -26,6 +25,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
@@ -239,7 +239,7 @@ public record SyncRequest(
   }
 
   public Path lockFile() {
-    return BuildLockFile.pathFor(input());
+    return BuildLockPaths.pathFor(input());
   }
 
   public Path verifiedFile() {

@@ -7,10 +7,12 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.buildrecord.RecordedBuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.ProjectLayout.ChoiceSource;
@@ -30,7 +32,7 @@ final class SyncTableConverter {
 
   /// Tells from the generated files why a lock or requirements file has no table.
   static ChoiceSource findSource(Path input) {
-    Path lock = BuildLockFile.pathFor(input);
+    Path lock = BuildLockPaths.pathFor(input);
     return switch (BuildLockFile.readSelection(lock).createdBy()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.DERIVED_TABLE;
@@ -57,7 +59,7 @@ final class SyncTableConverter {
     Path input = layout.input();
     DependencySelectionOptions inLock = readSelection(input);
     BuildLockOptions kind =
-        BuildLockFile.readHeader(BuildLockFile.pathFor(input), () -> BuildLockFile.read(input))
+        BuildLockFile.readHeader(BuildLockPaths.pathFor(input), () -> BuildLockFile.read(input))
             .options()
             .orElse(BuildLockOptions.newHermetic(List.of(), List.of()));
     return DependencySelectionOptions.ofSync(
@@ -68,7 +70,7 @@ final class SyncTableConverter {
   /// lock` wrote that lock, every package with a pinned published wheel also counts as
   /// `only-binary`.
   static DependencySelectionOptions readSelection(Path input) {
-    DependencySelectionOptions inLock = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
+    DependencySelectionOptions inLock = BuildLockFile.readSelection(BuildLockPaths.pathFor(input));
     ParsedProjectFileCache files = new ParsedProjectFileCache(Map.of(), inLock.selection());
     return inLock.isSynced()
         ? inLock
@@ -112,7 +114,7 @@ final class SyncTableConverter {
                 recorded.getFirst().record().inputs().sourceDateEpoch(),
                 build.settings().buildDeps(),
                 recorded.stream()
-                    .map(WheelWithBuildRecord::repairSettings)
+                    .map(wheel -> new RecordedBuild(wheel).repairSettings())
                     .filter(repair -> !repair.isNone())
                     .findFirst()
                     .orElse(WheelRepairSettings.NONE));

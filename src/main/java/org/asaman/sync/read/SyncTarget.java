@@ -35,7 +35,7 @@ public record SyncTarget(
 
   /// Whether `only-binary` selects the published wheel for this requirement.
   public boolean takesPublished(RequirementLine line, SyncRequest request) {
-    return input.usesPublishedWheel(line, request.build().packages(), key());
+    return request.build().packages().downloadsWheel(input, line, key());
   }
 
   /// The build tools that the build lock pins for this Python and platform.

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileFactCache;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.buildrecord.RecordedBuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -107,8 +108,9 @@ public record WheelFile(
 
   private static WheelFile read(Path file, Digest digest) {
     Optional<WheelWithBuildRecord> recorded =
-        ExceptionTranslator.tryGet(
-                () -> WheelWithBuildRecord.readWithoutHashCheck(file, _ -> digest))
+        ExceptionTranslator.tryGet(() ->
+                RecordedBuild.requireValid(
+                    WheelWithBuildRecord.readWithoutHashCheck(file, _ -> digest)))
             .filter(WheelWithBuildRecord::matchesRecordedHash);
     return new WheelFile(
         file,

@@ -28,6 +28,7 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.commit.SandboxedSourceBuilder;
 import org.asaman.proof.check.update.HiddenRequirementFinder;
 import org.asaman.proof.check.update.PackageHistory;
 import org.asaman.proof.check.update.PackageUpdate;
@@ -39,7 +40,7 @@ import org.asaman.proof.input.SdistUse;
 import org.asaman.proof.result.Fact;
 import org.asaman.proof.result.Observation;
 import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.service.UpdateCheckRunner;
+import org.asaman.proof.service.CheckFactory;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -180,15 +181,16 @@ public record ProjectUpdateCheck(
     List<WheelBuildService.RebuildSession> openSessions = new CopyOnWriteArrayList<>();
     try {
       Map<Release, UpdateCheckResult> _ =
-          new UpdateCheckRunner(
-                  engine,
+          new CheckFactory(engine, plan.request().build(), planner.listener())
+              .createUpdateCheck(
                   index,
-                  Lazy.ofInterruptible(
-                      () -> mayBuild ? openSession(openSessions).rebuilders() : List.of()),
-                  plan.request().build(),
-                  project.targets().getFirst().input().config(),
-                  settings,
-                  planner.listener())
+                  Lazy.ofInterruptible(() ->
+                      mayBuild
+                          ? SandboxedSourceBuilder.listFor(
+                              openSession(openSessions).rebuilders(),
+                              project.targets().getFirst().input().config())
+                          : List.of()),
+                  settings)
               .run(
                   updates,
                   (release, result) ->

@@ -17,11 +17,11 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelTimes;
 import org.asaman.proof.check.update.PackageHistory.Replaced;
 import org.asaman.proof.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.sync.read.SyncProject;
@@ -130,7 +130,7 @@ record ReleaseHistory(
                 WheelRepairSettings.NONE,
                 WheelRepairSettings.NONE.withLibraryBundling())
             .flatMap(repair ->
-                Stream.of(request.build().settings().epoch(), BuildSettings.DEFAULT_EPOCH)
+                Stream.of(request.build().settings().epoch(), WheelTimes.DEFAULT_EPOCH)
                     .flatMap(epoch ->
                         listed.hashesOf(release).stream()
                             .map(wheel -> SyncTarget.digestPins(pins, wheel, epoch, repair))))

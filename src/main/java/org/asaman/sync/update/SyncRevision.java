@@ -16,7 +16,6 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.source.git.GitRunner;
@@ -26,6 +25,7 @@ import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Hash;
@@ -70,7 +70,7 @@ public final class SyncRevision {
     Path input = snapshot.file();
     git()
         .extractFiles(
-            List.of(input, BuildLockFile.pathFor(input), verifiedFile()), snapshot.root());
+            List.of(input, BuildLockPaths.pathFor(input), verifiedFile()), snapshot.root());
     this.listed =
         tryRead(() -> VerifiedFileIndex.read(verifiedFile(), input)).orElse(VerifiedFileIndex.NONE);
   }
@@ -148,7 +148,7 @@ public final class SyncRevision {
         BuildLockReader.read(
             "",
             TomlTableReader.readText(
-                BuildLockFile.pathFor(snapshot.file()), TomlTableReader.MAX_LOCK_BYTES),
+                BuildLockPaths.pathFor(snapshot.file()), TomlTableReader.MAX_LOCK_BYTES),
             request.lockFile().toAbsolutePath().resolveSibling("")));
   }
 

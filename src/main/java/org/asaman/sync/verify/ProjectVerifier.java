@@ -81,7 +81,7 @@ public final class ProjectVerifier {
     this.engine = engine;
     this.options = options;
     this.since = since;
-    this.listener = WheelBuildService.deduplicateMessages(listener);
+    this.listener = ProgressListener.withoutRepeats(listener);
   }
 
   /// Rebuilds the wheels of one lock or requirements file, and renders its generated files.

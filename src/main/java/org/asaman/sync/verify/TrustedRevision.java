@@ -14,7 +14,6 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
@@ -112,8 +111,7 @@ record TrustedRevision(
                             settings.forInput(copy.file()), now.forInput(request.input()), request))
                     .orElse(false))
             .flatMap(_ -> base.lock())
-            .filter(
-                targets -> BuildLockOptions.of(targets).targets().equals(request.kind().targets()));
+            .filter(targets -> targets.options().targets().equals(request.kind().targets()));
     return new TrustedRevision(
         project,
         lock,

@@ -15,6 +15,7 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.buildrecord.RecordedBuild;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.platform.PythonBuildTarget;
@@ -204,7 +205,7 @@ final class WheelRebuilds implements BuildPurpose {
 
   private static Optional<WheelWithBuildRecord> withOwnRecord(WheelFile wheel) {
     return ExceptionTranslator.tryGet(
-        () -> WheelWithBuildRecord.readWithoutHashCheck(wheel.file()));
+        () -> RecordedBuild.requireValid(WheelWithBuildRecord.readWithoutHashCheck(wheel.file())));
   }
 
   /// Whether the verified file has this wheel's hash.

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.OutputFolder;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.BuildOutputFolders;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.buildrecord.BuildRecordIgnoreFile;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -45,7 +45,7 @@ record UntrackedBuildRecords(SyncPlan plan, TrackedFiles tracked, ProjectGit git
     SyncRequest request = plan.request();
     boolean wasSynced = !plan.project().listed().text().isEmpty();
     return request.layout().settings().trust().isPresent()
-        || (wasSynced && ExpectedBuildInputsFinder.hasBuildRecords(request.output()))
+        || (wasSynced && BuildOutputFolders.hasBuildRecords(request.output()))
         || tracked.hasBuildRecords();
   }
 

@@ -15,7 +15,6 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
@@ -80,7 +79,8 @@ record UvBuildDependencyFinder(SyncPlan plan, BuildPlanner planner) {
     PythonInterpreter python =
         planner
             .resources()
-            .probePython(PythonInterpreter.launcher().orElse(Path.of(BuildRequest.DEFAULT_PYTHON)));
+            .probePython(
+                PythonInterpreter.launcher().orElse(Path.of(PythonInterpreter.DEFAULT_PROGRAM)));
     Clock clock = Clock.systemUTC();
     BuildRequirementResolver resolver =
         new BuildRequirementResolver(

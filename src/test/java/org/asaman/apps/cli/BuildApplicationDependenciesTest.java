@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.formats.archive.CanonicalZipWriter;
+import org.asaman.formats.wheel.WheelTimes;
 import org.asaman.sync.verifiedfile.TestWheelWriter;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.SdistBuilder;
@@ -47,7 +47,7 @@ final class BuildApplicationDependenciesTest {
         Stream.of(paths)
             .map(path -> new CanonicalZipWriter.Item(path, CanonicalZipWriter.Content.of(content)))
             .toList(),
-        BuildSettings.DEFAULT_EPOCH);
+        WheelTimes.DEFAULT_EPOCH);
     fixture.index.add("demo", DEMO_WHEEL, Files.readAllBytes(wheel));
   }
 

@@ -30,7 +30,9 @@ import org.asaman.engine.request.ToolchainOptions;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelTimes;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,7 +85,7 @@ final class BuildPlannerTest {
             .replaceFirst("(?s)name = \"asaman-speedy.*?\\[\\[packages]]\n", "")
             .replaceAll("(?s)installer-settings = \\[.*?]\n", "");
     Files.writeString(
-        BuildLockFile.pathFor(file),
+        BuildLockPaths.pathFor(file),
         fixtureName.equals("hermetic")
             ? lock
             : lock.replace("\"3.11\"", '"' + PYTHON.version() + '"'));
@@ -99,7 +101,7 @@ final class BuildPlannerTest {
         .withRequirementsAndSettings(
             List.of(files),
             new BuildSettings(
-                BuildSettings.DEFAULT_EPOCH,
+                WheelTimes.DEFAULT_EPOCH,
                 folder,
                 1,
                 Optional.empty(),
@@ -178,7 +180,7 @@ final class BuildPlannerTest {
     Path file = writeLockedRequirements("host", TINY_REQUIREMENT);
     List<PackageBuildPlan> originalPlans = planner.planBuild(request(file)).getFirst().packages();
     Files.writeString(file, "no requirement");
-    Files.writeString(BuildLockFile.pathFor(file), "no lock");
+    Files.writeString(BuildLockPaths.pathFor(file), "no lock");
     assertThat(planner.planBuild(request(file)).getFirst().packages())
         .extracting(PackageBuildPlan::pins)
         .containsExactly(originalPlans.getFirst().pins());
@@ -225,7 +227,7 @@ final class BuildPlannerTest {
         request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));
     assertThat(planner.findMissingLocks(request(unlockedFile))).isEmpty();
     assertThat(planner.findMissingLocks(request).keySet())
-        .isEqualTo(Set.of(BuildLockFile.pathFor(unlockedFile)));
+        .isEqualTo(Set.of(BuildLockPaths.pathFor(unlockedFile)));
     assertThatThrownBy(() -> planner.planBuild(request))
         .hasMessageContaining("was created without `--hermetic`");
   }
@@ -248,7 +250,7 @@ final class BuildPlannerTest {
   void readsRequestedToolchainFromLockFileDespiteMergeConflict() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     ToolchainSpec spec = lockedToolchain(file).spec();
-    Files.writeString(BuildLockFile.pathFor(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);
+    Files.writeString(BuildLockPaths.pathFor(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);
     assertThat(toolchainPlanner(request(file)).selectForLock(LockUpdateOptions.DEFAULT))
         .contains(ToolchainRequest.of(spec));
   }

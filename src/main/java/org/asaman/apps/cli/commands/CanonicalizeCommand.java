@@ -17,7 +17,6 @@ import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.checkout.PackedFileCheck;
 import org.asaman.engine.source.checkout.WrappedBuild;
 import org.asaman.engine.source.sdist.CanonicalSdist;
@@ -31,6 +30,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelNormalization;
+import org.asaman.formats.wheel.WheelTimes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -72,7 +72,7 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
       description =
           "The timestamp for all files, as Unix seconds or an ISO date (default:"
               + " $SOURCE_DATE_EPOCH or "
-              + BuildSettings.DEFAULT_EPOCH
+              + WheelTimes.DEFAULT_EPOCH
               + ").")
   Optional<Long> sourceDateEpoch = Optional.empty();
 
@@ -148,7 +148,7 @@ public final class CanonicalizeCommand extends AbstractCliCommand {
     // variable.
     String text = console.environment().getOrDefault("SOURCE_DATE_EPOCH", "");
     if (text.isEmpty()) {
-      return BuildSettings.DEFAULT_EPOCH;
+      return WheelTimes.DEFAULT_EPOCH;
     }
     throwUsageIf(
         !text.matches("[0-9]{1,10}"),

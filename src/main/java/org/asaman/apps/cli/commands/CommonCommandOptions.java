@@ -30,6 +30,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelTimes;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -46,9 +47,9 @@ public final class CommonCommandOptions {
       order = CommandHelpFormatter.BUILD_SECTION,
       description =
           "Set SOURCE_DATE_EPOCH for builds, as Unix seconds or an ISO date (default: "
-              + BuildSettings.DEFAULT_EPOCH
+              + WheelTimes.DEFAULT_EPOCH
               + ").")
-  long sourceDateEpoch = BuildSettings.DEFAULT_EPOCH;
+  long sourceDateEpoch = WheelTimes.DEFAULT_EPOCH;
 
   @Option(
       names = "--no-hash",

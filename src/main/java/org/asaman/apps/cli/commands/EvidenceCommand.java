@@ -19,7 +19,6 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.request.RemoteServerOptions;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.crates.RegistryCrate;
@@ -35,6 +34,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelTimes;
 import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
 import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.proof.evidence.SbomWheelEntry;
@@ -140,7 +140,7 @@ public final class EvidenceCommand extends VerifyCommand {
             AsamanVersion.nameAndVersion(), VerificationReport.of(verification)));
     List<String> summaryLines =
         verification.results().stream().map(wheel -> summarize(wheel, attestationWriter)).toList();
-    archive.write(archiveFile, summaryLines, BuildSettings.DEFAULT_EPOCH);
+    archive.write(archiveFile, summaryLines, WheelTimes.DEFAULT_EPOCH);
     if (!downloader.failedDownloads().isEmpty()) {
       console.warning(
           Message.of("these files failed to download, and are missing from " + archiveFile)

@@ -14,7 +14,6 @@ import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
@@ -56,7 +55,7 @@ public final class GenerateCommand extends AbstractCliCommand {
   private static final String CHECK_OPTION = "--check";
 
   private final ProgressListener listener =
-      WheelBuildService.deduplicateMessages(event -> ProgressDisplay.print(event, console));
+      ProgressListener.withoutRepeats(event -> ProgressDisplay.print(event, console));
 
   @Option(
       names = {"-o", "--output"},

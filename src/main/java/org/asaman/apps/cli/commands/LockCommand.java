@@ -24,6 +24,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectReader;
@@ -118,8 +119,8 @@ public final class LockCommand extends AbstractCliCommand {
     noteUnlessQuiet(commonOptions, inputFileOption.describeChoice(inputPath));
     Path lockFile =
         isProjectDirectory
-            ? BuildLockFile.pathForProject(inputPath)
-            : BuildLockFile.pathFor(inputPath);
+            ? BuildLockPaths.pathForProject(inputPath)
+            : BuildLockPaths.pathFor(inputPath);
     if (graphFormat.isPresent() || dependencyToExplain.isPresent()) {
       return printDependencyGraph(inputPath, lockFile);
     }

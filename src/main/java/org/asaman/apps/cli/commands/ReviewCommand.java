@@ -13,15 +13,18 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.commands.ProjectReviews.ProjectReview;
-import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.apps.report.VerificationReport;
 import org.asaman.apps.report.VerifyCommandLine;
 import org.asaman.engine.event.ProgressEvent;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.RemoteServerOptions;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.ProjectConfig;
@@ -36,6 +39,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.proof.input.ChangedDependencyFileFinder;
 import org.asaman.proof.input.ChangedDependencyFiles;
+import org.asaman.proof.input.LockedReleaseFinder;
 import org.asaman.proof.input.SinceReference;
 import org.asaman.proof.input.VerifyCommandArgumentParser;
 import org.asaman.proof.input.VerifyTargets;
@@ -43,8 +47,8 @@ import org.asaman.proof.result.UnreviewedFile;
 import org.asaman.proof.result.WheelMatchLevel;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
+import org.asaman.proof.service.CheckFactory;
 import org.asaman.proof.service.UpdateReviewService;
-import org.asaman.proof.service.VerifyOptions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -241,18 +245,22 @@ public final class ReviewCommand extends AbstractCliCommand {
         runWithBuildService(
             commonOptions,
             (buildService, progress) -> {
-              UpdateReviewService service =
-                  new UpdateReviewService(buildService, event -> showProgress(event, progress));
+              UpdateReviewService service = new UpdateReviewService();
+              ProgressListener listener =
+                  ProgressListener.withoutRepeats(event -> showProgress(event, progress));
               List<ProjectReview> results = new ArrayList<>();
               if (main.isPresent() && !isMainUntouched) {
                 VerifyTargets targets = main.get().withBaseline(baseline);
-                results.add(reviewProject(service, targets, commonOptions, changes));
+                results.add(
+                    reviewProject(
+                        service, buildService, listener, targets, commonOptions, changes));
               }
               for (Path file : otherFiles) {
                 try {
                   VerifyTargets targets = toTargets(List.of(file)).withBaseline(baseline);
                   CommonCommandOptions options = parseOptionsFor(file);
-                  results.add(reviewProject(service, targets, options, changes));
+                  results.add(
+                      reviewProject(service, buildService, listener, targets, options, changes));
                 } catch (AsamanException e) {
                   leftOut.add(describeUnreadable(file, e));
                 }
@@ -321,6 +329,8 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   private ProjectReview reviewProject(
       UpdateReviewService service,
+      WheelBuildService engine,
+      ProgressListener listener,
       VerifyTargets targets,
       CommonCommandOptions options,
       ChangedDependencyFiles changes)
@@ -332,18 +342,30 @@ public final class ReviewCommand extends AbstractCliCommand {
             UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(file))
                 .verify()
                 .withFlagIf(BooleanVerificationSetting.STRICT, strict));
-    return new ProjectReview(
-        service.review(
-            targets,
-            VerifyOptions.forReview(
-                AsamanVersion.nameAndVersion(),
-                options.createRequest(targets.dependencyFiles(), RemoteServerOptions.NONE),
-                allPlatforms,
-                AcceptedFindingsStore.read(targets, file, policy)
-                    .createProjectPolicies(targets)
-                    .createSharedPolicy()),
-            changes.locksOfChangedManifests()),
-        policy);
+    BuildRequest request =
+        options.createRequest(targets.dependencyFiles(), RemoteServerOptions.NONE);
+    VerificationPolicy sharedPolicy =
+        AcceptedFindingsStore.read(targets, file, policy)
+            .createProjectPolicies(targets)
+            .createSharedPolicy();
+    CheckFactory checks = new CheckFactory(engine, request, listener);
+    try (WheelBuildService.RebuildSession session =
+        engine.openRebuildSession(
+            request,
+            LockedReleaseFinder.ALL_GROUPS_AND_EXTRAS,
+            VerificationPythonFinder.Scope.TARGET_OR_DEFAULT,
+            listener)) {
+      return new ProjectReview(
+          service.review(
+              targets,
+              checks.createSession(session),
+              checks.createUpdateCheck(
+                  session.index(), /* builders= */ List::of, sharedPolicy.config()),
+              sharedPolicy,
+              allPlatforms,
+              changes.locksOfChangedManifests()),
+          policy);
+    }
   }
 
   /// Returns the options for reviewing `file`: those that the user typed, plus the settings of the

@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockUpdateOptions;
 import org.asaman.engine.request.RemoteServerOptions;
-import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.PythonVersionName;
@@ -122,7 +122,7 @@ public final class SbomCommand extends AbstractCliCommand {
             (service, progress) ->
                 new ProjectSbom(
                         service,
-                        WheelBuildService.deduplicateMessages(progress),
+                        ProgressListener.withoutRepeats(progress),
                         noDev ? PackageInstallFilter.WITHOUT_DEV : PackageInstallFilter.ALL,
                         pythons,
                         platforms)

@@ -598,7 +598,7 @@ public class VerifyCommand extends AbstractCliCommand {
         finalResult,
         new VerificationAttestationWriter(
             verifierResult.comparisons(),
-            resolvedTargets.locallyBuiltWheels(projectResult.synced()),
+            projectResult.synced().locallyBuiltWheels(resolvedTargets),
             service.store()),
         plan.config(),
         plan.key());

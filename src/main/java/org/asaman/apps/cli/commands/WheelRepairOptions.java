@@ -17,6 +17,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.BuildLockPaths;
 import picocli.CommandLine.Option;
 
 /// The `--repair`, `--plat` and `--strip` options, which post-process Linux wheels as auditwheel
@@ -76,11 +77,11 @@ final class WheelRepairOptions {
             request.requirements().stream()
                 .map(file ->
                     BuildLockFile.readHeader(
-                        BuildLockFile.pathFor(file), () -> BuildLockFile.read(file))),
+                        BuildLockPaths.pathFor(file), () -> BuildLockFile.read(file))),
             request.projects().stream()
                 .map(folder ->
                     BuildLockFile.readHeader(
-                        BuildLockFile.pathForProject(folder),
+                        BuildLockPaths.pathForProject(folder),
                         () -> BuildLockFile.readProject(folder))));
     return request.settings().toolchain().hermetic()
         || request.bundle().isPresent()

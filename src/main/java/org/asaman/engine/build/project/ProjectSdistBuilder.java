@@ -20,7 +20,6 @@ import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
@@ -46,6 +45,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.BuildLockPaths;
 
 /// Builds an sdist from a project folder, and refuses one with private files. If the sdist is meant
 /// for publishing, also warns about obstacles to reproducing it, such as uncommitted changes.
@@ -146,7 +146,7 @@ public record ProjectSdistBuilder(
     Map<String, Digest> inputs = snapshot.checkout().contents();
     List<PackedFile> packed = new ArrayList<>(check.get().find(members, inputs));
     // With `--hermetic`, this run may just have written the build lock.
-    String lock = BuildLockFile.PROJECT_LOCK_NAME;
+    String lock = BuildLockPaths.PROJECT_LOCK_NAME;
     if (packed.remove(new PackedFile(lock, lock, PackedFileCheck.Reason.UNTRACKED))) {
       inputs.remove(lock);
       warnAboutFiles("the release has untracked files", List.of(lock));

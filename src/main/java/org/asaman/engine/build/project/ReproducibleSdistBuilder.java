@@ -18,7 +18,6 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.CanonicalSdist;
@@ -29,6 +28,8 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.BuildLockPaths;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// Builds an sdist by calling the build backend in the sandbox, and rewrites the archive in
 /// canonical, reproducible form.
@@ -117,9 +118,9 @@ public record ReproducibleSdistBuilder(
   /// leave it out.
   private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
-        .findFile(source.tree(), source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
+        .findFile(source.tree(), source.resolveProjectPath(BuildLockPaths.PROJECT_LOCK_NAME))
         .filter(_ -> system.locksLibraries())
-        .map(lock -> Map.of(BuildLockFile.PROJECT_LOCK_NAME, store.verifiedPath(lock)))
+        .map(lock -> Map.of(BuildLockPaths.PROJECT_LOCK_NAME, store.verifiedPath(lock)))
         .orElse(Map.of());
   }
 
@@ -137,7 +138,7 @@ public record ReproducibleSdistBuilder(
   /// rebuild with the same tool versions.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
-    if (!settings.layout().isRelease() || settings.epoch() != BuildSettings.DEFAULT_EPOCH) {
+    if (!settings.layout().isRelease() || settings.epoch() != WheelTimes.DEFAULT_EPOCH) {
       return settings.epoch();
     }
     return requirements

@@ -30,11 +30,9 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -50,7 +48,9 @@ import org.asaman.formats.config.PackageSettingDefinition;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// Rebuilds published wheels from source for `asaman verify`. Each instance uses one Python
 /// interpreter and one set of compilers. By default, a rebuilt wheel is left exactly as the build
@@ -169,7 +169,7 @@ public record PublishedWheelRebuilder(
       GitCommitArchiver.PackedCommit<Boolean> packedCommit =
           GitCommitArchiver.packCommit(
               store(),
-              BuildSettings.DEFAULT_EPOCH,
+              WheelTimes.DEFAULT_EPOCH,
               GitCommitArchiver.GitDirectory.INCLUDE,
               tree -> commit.checkOut(tree, tags));
       archive = packedCommit.archive();
@@ -249,7 +249,7 @@ public record PublishedWheelRebuilder(
       return rebuiltWheel;
     }
     Optional<Long> epoch = variant.variable("SOURCE_DATE_EPOCH").map(Long::valueOf);
-    return canonicalize(source, rebuiltWheel, epoch.orElse(BuildSettings.DEFAULT_EPOCH));
+    return canonicalize(source, rebuiltWheel, epoch.orElse(WheelTimes.DEFAULT_EPOCH));
   }
 
   /// Builds, canonicalizes and repairs a wheel with the same steps as `asaman build`.
@@ -259,7 +259,7 @@ public record PublishedWheelRebuilder(
     SourcePackage sourceWithTools = applyToolSelection(source, tools);
     PinnedBuildInputsFile pinFile =
         new PinnedBuildInputsFile(
-            Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
+            Path.of(BuildLockPaths.PROJECT_LOCK_NAME), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
     List<MesonWrapArchive> wraps =
         new NativeDependencyScanner(source, store())
             .readProjectLock()

@@ -11,7 +11,6 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -33,6 +32,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// Packs the pinned commit of a git dependency into an archive. The rest of asaman then treats that
 /// archive as the dependency's sdist.
@@ -199,7 +199,7 @@ record GitDependencyArchiver(
       GitCommitArchiver.PackedCommit<Instant> packedCommit =
           GitCommitArchiver.packCommit(
               store,
-              BuildSettings.DEFAULT_EPOCH,
+              WheelTimes.DEFAULT_EPOCH,
               GitCommitArchiver.GitDirectory.INCLUDE,
               tree -> {
                 GitCheckoutWriter checkout =

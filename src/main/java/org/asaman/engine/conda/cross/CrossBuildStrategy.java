@@ -19,10 +19,6 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// Edit with care: any change can alter the bytes of cross-built wheels.
 record CrossBuildStrategy(LinuxTargetPlatform platform) implements NativeOrCrossBuildStrategy {
-  @Override
-  public List<LinuxTargetPlatform> platforms() {
-    return List.of(platform, LinuxTargetPlatform.BUILD_HOST);
-  }
 
   @Override
   public Stream<String> translateRequirement(

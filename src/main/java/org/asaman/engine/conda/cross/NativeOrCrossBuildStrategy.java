@@ -29,13 +29,6 @@ public interface NativeOrCrossBuildStrategy {
   /// @param subdir the package's channel subdirectory, such as `linux-64` or `noarch`
   record UnpackedPackage(String subdir, Digest tree) {}
 
-  /// Returns the platforms to install conda packages for. A native build needs only the build
-  /// machine's platform. A cross-build returns the target platform first, and the build machine's
-  /// platform second.
-  default List<LinuxTargetPlatform> platforms() {
-    return List.of(LinuxTargetPlatform.BUILD_HOST);
-  }
-
   /// Adapts a conda requirement to the given platform. For example, a cross-build replaces GCC with
   /// a cross-compiler. By default, the requirement is unchanged.
   ///

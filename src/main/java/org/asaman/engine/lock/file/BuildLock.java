@@ -21,11 +21,13 @@ import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.engine.python.LinuxPlatformTag;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.config.BuiltInPackageSettings;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.graph.Graphs;
 import org.asaman.formats.problem.Hint;
@@ -470,5 +472,18 @@ public record BuildLock(
                 Optional.ofNullable(packages.get(dependent)).stream()
                     .flatMap(entry -> entry.buildRequirements().stream())
                     .filter(tool -> fromSource || requirement(tool).isSourceOnly())));
+  }
+
+  /// Returns the project's settings, plus the `--seed` and `--allow-binary` values saved in the
+  /// build lock file. Both options name build tools that may be downloaded instead of built.
+  ///
+  /// If the settings have a `[tool.asaman.sync]` table, it takes precedence, and the saved values
+  /// are ignored.
+  public ProjectConfig addBinariesTo(InterpreterFilteredRequirements input) {
+    ProjectConfig config = input.config();
+    return config.findSyncConfig(input.path()).isPresent()
+        ? config
+        : config.withSeedsAndAllowBinary(
+            binaryTools(BuildToolWheel.Origin.SEED), binaryTools(BuildToolWheel.Origin.ALLOWED));
   }
 }

@@ -80,8 +80,8 @@ public record BuildLockDiff(
           .ifPresent(oldPins -> diff.diffTarget(oldPins.lock(), pins.lock(), bundledLibraries));
     }
     if (oldLock.isPresent()) {
-      BuildLockOptions oldOptions = BuildLockOptions.of(oldLock.get());
-      BuildLockOptions newOptions = BuildLockOptions.of(newLock);
+      BuildLockOptions oldOptions = oldLock.get().options();
+      BuildLockOptions newOptions = newLock.options();
       diff.diffOption("Python", oldOptions.pythons(), newOptions.pythons());
       diff.diffOption("platform", oldOptions.platforms(), newOptions.platforms());
     }

@@ -17,60 +17,29 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Locates, reads and writes build lock files. A build lock is stored next to its input:
-/// `requirements.build.toml` for `requirements.txt`, and `uv.lock.build.toml` for `uv.lock`.
+/// Reads and writes build lock files.
 public final class BuildLockFile {
-  private static final String SUFFIX = ".build.toml";
-
-  /// The name of the file that pins a local project's build tools.
-  public static final String PROJECT_LOCK_NAME = "pyproject" + SUFFIX;
-
   /// Matches a TOML string or a comment, so that a `#` inside a string is skipped.
   private static final Pattern STRING_OR_COMMENT =
       Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|(#[^\\r\\n]*+)");
 
   private BuildLockFile() {}
 
-  public static Path pathForProject(Path folder) {
-    return folder.resolve(PROJECT_LOCK_NAME).normalize();
-  }
-
   public static Optional<MultiTargetBuildLock> readProject(Path folder) {
-    return read(pathForProject(folder), folder);
-  }
-
-  public static Path pathFor(Path requirements) {
-    String name = String.valueOf(requirements.getFileName());
-    return requirements.resolveSibling(name.replaceFirst("(?<=.)\\.txt$", "") + SUFFIX);
-  }
-
-  /// Returns the files, such as `requirements.txt` or `uv.lock`, that have a `*.build.toml` lock
-  /// next to them. Searches `folder` and `folder/requirements`.
-  public static List<Path> findLockedInputs(Path folder) {
-    return Stream.of(folder, folder.resolve("requirements"))
-        .flatMap(directory -> ProjectDependencyFiles.glob(directory, "*" + SUFFIX).stream())
-        .map(lock -> lock.toString().replaceFirst(Pattern.quote(SUFFIX) + "$", ""))
-        .flatMap(stem ->
-            Stream.of(
-                    stem.matches(".*\\.(lock|toml|in|pip)") ? stem : stem + ".txt",
-                    stem,
-                    stem + ".txt")
-                .map(Path::of)
-                .filter(Files::isRegularFile)
-                .limit(1))
-        .toList();
+    return read(BuildLockPaths.pathForProject(folder), folder);
   }
 
   /// Reads the build lock file that belongs to a requirements file. Returns empty if there is no
   /// build lock file, and throws if its owner is untrusted.
   public static Optional<MultiTargetBuildLock> read(Path requirements) {
-    return read(pathFor(requirements), requirements);
+    return read(BuildLockPaths.pathFor(requirements), requirements);
   }
 
   /// Reads the build lock at `file`, if it exists.
@@ -172,7 +141,10 @@ public final class BuildLockFile {
     if (ProjectDependencyFiles.readText(file).equals(expected)) {
       return true;
     }
-    Path input = file.endsWith(PROJECT_LOCK_NAME) ? file.toAbsolutePath().resolveSibling("") : file;
+    Path input =
+        file.endsWith(BuildLockPaths.PROJECT_LOCK_NAME)
+            ? file.toAbsolutePath().resolveSibling("")
+            : file;
     return ExceptionTranslator.tryFind(() ->
             read(file, input)
                 .filter(stored -> render(stored, readSelection(file), file).equals(expected)))

@@ -1,7 +1,6 @@
 package org.asaman.engine.lock.file;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.conda.HermeticBuildRules;
@@ -30,31 +29,6 @@ public record BuildLockHeader(
     List<ToolchainSpec> hermeticSpecs) {
   static final BuildLockHeader NONE =
       new BuildLockHeader(DependencySelectionOptions.DEFAULT, Optional.empty(), List.of());
-
-  /// Returns true if `text` is a build lock that was created with `--hermetic`. Such a lock has a
-  /// line like `spec = "python=3.12"`.
-  ///
-  /// Tolerates syntax errors and newer formats. Otherwise an attacker could turn off hermetic
-  /// builds by corrupting the file.
-  public static boolean isHermetic(String text) {
-    return GitMergeConflictParser.splitSides(text).stream()
-        .map(side -> TomlTableReader.parseLeniently("", side).flatten())
-        .anyMatch(BuildLockHeader::hasPythonSpec);
-  }
-
-  private static boolean hasPythonSpec(Object value) {
-    return switch (value) {
-      case Map<?, ?> table ->
-          table.entrySet().stream()
-              .anyMatch(entry ->
-                  entry.getValue() instanceof String text
-                      ? (((List<?>) entry.getKey()).getLast().equals("spec")
-                          && text.contains("python"))
-                      : hasPythonSpec(entry.getValue()));
-      case List<?> array -> array.stream().anyMatch(BuildLockHeader::hasPythonSpec);
-      default -> false;
-    };
-  }
 
   static BuildLockHeader recover(DependencySelectionOptions selection, String text) {
     TomlTableReader root =
@@ -103,7 +77,7 @@ public record BuildLockHeader(
       DependencySelectionOptions selection, MultiTargetBuildLock lock) {
     return new BuildLockHeader(
         selection,
-        Optional.of(BuildLockOptions.of(lock)),
+        Optional.of(lock.options()),
         lock.locks().stream()
             .flatMap(target -> target.hermeticToolchain().stream())
             .map(PinnedToolchain::spec)

@@ -18,6 +18,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The options that apply to a whole build lock file.
@@ -64,22 +65,6 @@ public record BuildLockOptions(
         /* fromSource= */ false);
   }
 
-  public static BuildLockOptions of(MultiTargetBuildLock lock) {
-    return new BuildLockOptions(
-        lock.locks().stream()
-            .map(target ->
-                target
-                    .hermeticToolchain()
-                    .map(toolchain -> toolchain.spec().python())
-                    .orElse(target.python()))
-            .distinct()
-            .toList(),
-        lock.targets().stream().map(PythonBuildTarget::platform).toList(),
-        lock.first().hermeticToolchain().isPresent(),
-        lock.first().rules(),
-        lock.first().fromSource());
-  }
-
   /// Reads the lock options from a `[tool.asaman.sync."FILE"]` table. Throws if they are invalid.
   public static BuildLockOptions of(SyncCommandConfig table, ProjectConfig settings) {
     try {
@@ -122,7 +107,7 @@ public record BuildLockOptions(
     return settings
         .findSyncConfig(input)
         .filter(table -> table.pythons().size() > 1 && !table.inBuildOrder())
-        .map(_ -> settings.withBuildOrder(input, scanLockedPythons(BuildLockFile.pathFor(input))))
+        .map(_ -> settings.withBuildOrder(input, scanLockedPythons(BuildLockPaths.pathFor(input))))
         .orElse(settings);
   }
 

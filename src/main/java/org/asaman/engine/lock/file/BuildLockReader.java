@@ -41,6 +41,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.problem.UrlVariables;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
@@ -68,7 +69,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   public static MultiTargetBuildLock readProject(String text) {
     return new BuildLockReader(
             Path.of("").toAbsolutePath(), /* isProjectLock= */ true, /* isMergeSide= */ false)
-        .read(BuildLockFile.PROJECT_LOCK_NAME, text);
+        .read(BuildLockPaths.PROJECT_LOCK_NAME, text);
   }
 
   /// Parses a build lock file that was generated from a requirements file.

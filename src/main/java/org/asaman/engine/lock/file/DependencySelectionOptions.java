@@ -7,11 +7,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// The user's choice of packages from a dependency file such as `uv.lock`.
@@ -138,5 +143,27 @@ public record DependencySelectionOptions(
       }
     }
     return with(selection, names);
+  }
+
+  /// Returns true if the package is downloaded as a wheel instead of being built. Throws if the
+  /// user also configured a patch for it, because patches apply only to source builds.
+  public boolean downloadsWheel(
+      InterpreterFilteredRequirements input, RequirementLine line, PythonBuildTarget target) {
+    if (!usesPublishedWheel(line, input.config(), target)) {
+      return false;
+    }
+    if (input.isPatched(line)) {
+      ProjectName name = line.project().orElseThrow();
+      Hint hint =
+          new Hint.Advice(
+              "remove the patch, or remove the package from `only-binary`",
+              "remove the patch, or run `asaman sync --no-binary " + name + "`");
+      throw AsamanException.badFile(
+          input.config().file(),
+          Message.of("cannot apply the patch for " + name, hint)
+              .withCause(
+                  "`only-binary` selects its published wheel, so it is not built from source"));
+    }
+    return true;
   }
 }

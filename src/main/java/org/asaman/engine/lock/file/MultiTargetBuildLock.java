@@ -114,4 +114,20 @@ public record MultiTargetBuildLock(List<BuildLock> locks, List<OwnProjectPins> p
         .map(ToolchainSpec::python)
         .orElseGet(() -> PythonVersionName.of(inputs.python().version()).minor());
   }
+
+  public BuildLockOptions options() {
+    return new BuildLockOptions(
+        locks().stream()
+            .map(target ->
+                target
+                    .hermeticToolchain()
+                    .map(toolchain -> toolchain.spec().python())
+                    .orElse(target.python()))
+            .distinct()
+            .toList(),
+        targets().stream().map(PythonBuildTarget::platform).toList(),
+        first().hermeticToolchain().isPresent(),
+        first().rules(),
+        first().fromSource());
+  }
 }

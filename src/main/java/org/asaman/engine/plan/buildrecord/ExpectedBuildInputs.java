@@ -21,6 +21,7 @@ import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -83,7 +84,7 @@ public record ExpectedBuildInputs(
                     entry.filter(lockEntry -> lockEntry.satisfies(requirement)).isEmpty()));
     PinnedBuildInputsFile pinFile =
         PinnedBuildInputsFile.strict(
-            BuildLockFile.pathFor(file), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK);
+            BuildLockPaths.pathFor(file), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         file,
@@ -106,7 +107,7 @@ public record ExpectedBuildInputs(
       PackageManagerBuildConfig installer) {
     PinnedBuildInputsFile pinFile =
         PinnedBuildInputsFile.strict(
-            BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK);
+            BuildLockPaths.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),

@@ -5,28 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.BuildOutputFolders;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.request.BuildRequest;
-import org.asaman.formats.applock.DependencyFileFinder;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 
 /// Reads the user's lock files and requirements files to find out how a wheel should have been
@@ -65,7 +59,9 @@ public final class ExpectedBuildInputsFinder {
                 Path.of(""), environment, pythons.getFirst().markers()));
     List<Path> files =
         request.requirements().isEmpty()
-            ? UnixFileOwnership.requireAllTrusted(findInputFiles(findProjectFolder()), Path.of(""))
+            ? UnixFileOwnership.requireAllTrusted(
+                BuildOutputFolders.findInputFiles(BuildOutputFolders.findProjectFolder()),
+                Path.of(""))
             : request.requirements();
     for (Path file : files) {
       List<BuildLock> targets =
@@ -82,52 +78,6 @@ public final class ExpectedBuildInputsFinder {
                 readRequirements(file, python.markers(), environment), Optional.empty()));
       }
     }
-  }
-
-  /// Returns the nearest folder that has a dependency file, such as `uv.lock` or
-  /// `requirements.txt`. Searches from the current folder up to the repository root, and defaults
-  /// to the current folder.
-  private static Path findProjectFolder() {
-    return ProjectPythonFinder.projectFolders(Path.of("pyproject.toml")).stream()
-        .map(Path.of("").toAbsolutePath()::relativize)
-        .filter(folder -> !findInputFiles(folder).isEmpty())
-        .findFirst()
-        .orElse(Path.of(""));
-  }
-
-  /// Returns true if `folder` is an output folder of `asaman build`: it contains `.build.json`
-  /// files, or is the current project's output folder.
-  public static boolean isOutputFolder(Path folder) {
-    Path projectFolder = findProjectFolder();
-    Optional<String> configuredOutput =
-        UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml"))
-            .option("--output");
-    Path output =
-        configuredOutput.map(Path::of).orElse(projectFolder.resolve(ProjectConfig.NONE.output()));
-    return hasBuildRecords(folder)
-        || PathCanonicalizer.of(folder).equals(PathCanonicalizer.of(output));
-  }
-
-  /// Guesses whether asaman built the wheels in a folder. Returns true in two cases:
-  /// - The folder contains `.build.json` files.
-  /// - It is the output folder of a project with a build lock file. In other projects, the output
-  ///   folder may hold only downloaded wheels.
-  public static boolean containsBuiltWheels(Path folder) {
-    return hasBuildRecords(folder)
-        || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty()
-            && isOutputFolder(folder));
-  }
-
-  public static boolean hasBuildRecords(Path folder) {
-    return !ProjectDependencyFiles.glob(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
-  }
-
-  private static List<Path> findInputFiles(Path folder) {
-    return Stream.of(DependencyFileFinder.find(folder), BuildLockFile.findLockedInputs(folder))
-        .flatMap(List::stream)
-        .distinct()
-        .filter(file -> !DependencyFileReader.isWrittenByAsaman(file))
-        .toList();
   }
 
   /// Reads a file's requirements, including all dependency groups and extras.
@@ -167,7 +117,7 @@ public final class ExpectedBuildInputsFinder {
         wheel,
         expected,
         request.withRequirementsAndSettings(
-            List.of(), wheel.rebuildSettings(request.settings(), expected)),
+            List.of(), new RecordedBuild(wheel).rebuildSettings(request.settings(), expected)),
         pythons,
         inputs.stream()
             .map(InputWithLock::input)

@@ -75,6 +75,6 @@ public record WheelRebuildRequest(
   }
 
   public PackageBuildPlan plan() {
-    return wheel.planRebuild(expected);
+    return new RecordedBuild(wheel).planRebuild(expected);
   }
 }

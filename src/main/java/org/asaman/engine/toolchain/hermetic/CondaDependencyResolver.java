@@ -15,6 +15,7 @@ import org.asaman.engine.conda.HermeticBuildRules;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.conda.ToolchainSpec;
+import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
@@ -169,7 +170,8 @@ public record CondaDependencyResolver(
       }
       ToolchainSpec spec = sharedToolchain.spec();
       String description =
-          spec.buildStrategy().describeFailure("a compatible set of compilers and libraries");
+          NativeOrCrossBuildStrategy.of(spec.platform())
+              .describeFailure("a compatible set of compilers and libraries");
       Problem.NotFound unsolvable =
           new Problem.NotFound(
               source.subject() + ": " + description,

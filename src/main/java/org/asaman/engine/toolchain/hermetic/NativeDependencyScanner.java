@@ -13,13 +13,13 @@ import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.BuildLockHeader;
 import org.asaman.engine.lock.file.BuildLockReader;
+import org.asaman.engine.lock.file.HermeticLockDetector;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
@@ -85,19 +85,19 @@ public final class NativeDependencyScanner {
   /// throws, because ignoring the file would weaken verification: native code is checked less
   /// strictly if no compilers are pinned.
   public Optional<MultiTargetBuildLock> readProjectLock() {
-    if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
+    if (findFile(source.resolveProjectPath(BuildLockPaths.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
         .isPresent()) {
       throw AsamanException.badArchive(
           source.sdist().fileName(),
-          BuildLockFile.PROJECT_LOCK_NAME,
+          BuildLockPaths.PROJECT_LOCK_NAME,
           "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
-    String text = readProjectFile(BuildLockFile.PROJECT_LOCK_NAME);
+    String text = readProjectFile(BuildLockPaths.PROJECT_LOCK_NAME);
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(BuildLockReader.readProject(text));
     } catch (AsamanException e) {
-      if (BuildLockHeader.isHermetic(text)) {
+      if (HermeticLockDetector.isHermetic(text)) {
         throw e;
       }
       return Optional.empty();

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.buildenv.BuildVariant;
@@ -132,14 +131,6 @@ record CythonGeneratedFileVerifier(
       });
     }
     return jobs;
-  }
-
-  /// Returns true if `path` is a C or C++ file that Cython may have generated from a committed
-  /// file.
-  static boolean hasCythonSource(String path, CommitFileTree commitFiles) {
-    String stem = path.replaceFirst("(_api\\.h|\\.(c|cpp|cxx|h))$", "");
-    return !stem.equals(path)
-        && Stream.of(".pyx", ".py").anyMatch(suffix -> commitFiles.hasFile(stem + suffix));
   }
 
   private static String toPyxPath(String outputPath) {

@@ -23,7 +23,6 @@ import org.asaman.formats.python.CythonOutput;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
-import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.proof.compare.filetree.CommitFileTree;
 import org.asaman.proof.compare.filetree.FileContentClassifier;
@@ -105,7 +104,7 @@ public record GeneratedSourceFileVerifier(
   private Optional<String> findCythonRequirement() {
     return collector.findings.sortedFindings().stream()
         .map(VerificationFinding::path)
-        .filter(path -> CythonGeneratedFileVerifier.hasCythonSource(path, commitFiles))
+        .filter(path -> ReleaseToCommitComparer.hasCythonSource(path, commitFiles))
         .flatMap(path ->
             releaseFiles.files().readBytes(path).flatMap(CythonOutput::parseVersion).stream())
         .findFirst()
@@ -133,7 +132,7 @@ public record GeneratedSourceFileVerifier(
       if (finding.type() == FindingType.EXECUTABLE_BIT
           || finding.type() == FindingType.SHARED_DESTINATION
           || (finding.type() == FindingType.NOT_DECLARED_IN_COMMIT
-              && !isMetadata(path)
+              && !ReleaseToCommitComparer.isMetadata(path)
               && commitFiles.hasFile(path))) {
         continue;
       }
@@ -147,10 +146,6 @@ public record GeneratedSourceFileVerifier(
                 : "a build of the commit does not make it");
       }
     }
-  }
-
-  public static boolean isMetadata(String path) {
-    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || WheelPath.isInDistInfo(path);
   }
 
   /// Returns true if the file at `path` is identical in the release and in `built`, the build's
@@ -168,7 +163,7 @@ public record GeneratedSourceFileVerifier(
   /// `equals`. Returns empty if the file is missing or is not package metadata.
   private static Optional<Object> readComparableMetadata(FileTree tree, String path) {
     return tree.readBytes(path)
-        .filter(_ -> isMetadata(path))
+        .filter(_ -> ReleaseToCommitComparer.isMetadata(path))
         .map(content -> parseComparableMetadata(path, content));
   }
 

@@ -6,14 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.git.GitCommitTree;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.TestFiles;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.buildsystem.CommitToSdistPathMapper;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
@@ -78,15 +77,14 @@ public final class ReleaseToCommitComparer {
   /// sandbox to check whether the build generates them.
   ///
   /// @param projectDirectory the project's directory in the repository; empty for the root
-  /// @param rebuilders the builders to try, one per Python version; pass an empty list to skip the
+  /// @param builders the builders to try, one per Python version; pass an empty list to skip the
   ///   build
   public static ComparisonResult compare(
       Release release,
       SdistOrWheelWithGitBlobIds releaseFiles,
       GitCommitTree tree,
       String projectDirectory,
-      List<PublishedWheelRebuilder> rebuilders,
-      ProjectConfig config)
+      List<SourceBuilder> builders)
       throws InterruptedException {
     CommitFileTree commit = new CommitFileTree(tree, projectDirectory, releaseFiles);
     StaticallyAnalyzedProject project = analyzeProject(commit, releaseFiles.files(), release);
@@ -96,12 +94,11 @@ public final class ReleaseToCommitComparer {
     } else if (releaseFiles.files() instanceof SdistFileTree sdist) {
       new SdistToCommitComparer(sdist, commit, project, collector).compare();
     }
-    for (PublishedWheelRebuilder rebuilder : rebuilders) {
+    for (SourceBuilder builder : builders) {
       if (collector.findings.sortedFindings().isEmpty()) {
         break;
       }
-      new GeneratedSourceFileVerifier(release, releaseFiles, commit, rebuilder, collector)
-          .run(config);
+      builder.explainGeneratedFiles(release, releaseFiles, commit, collector);
       if (!mayDependOnPythonVersion(commit, collector.findings)
           && !hasOnlyCythonFindings(commit, collector.findings)) {
         break;
@@ -120,7 +117,7 @@ public final class ReleaseToCommitComparer {
   public static ComparisonResult compareWithoutBuild(
       Release release, SdistOrWheelWithGitBlobIds files, GitCommitTree tree, String directory)
       throws InterruptedException {
-    return compare(release, files, tree, directory, List.of(), ProjectConfig.NONE);
+    return compare(release, files, tree, directory, List.of());
   }
 
   /// Analyzes the build settings in a Git commit, in preparation for comparing the commit with
@@ -243,7 +240,7 @@ public final class ReleaseToCommitComparer {
     // Python version.
     return findings.sortedFindings().stream()
             .map(VerificationFinding::path)
-            .allMatch(GeneratedSourceFileVerifier::isMetadata)
+            .allMatch(ReleaseToCommitComparer::isMetadata)
         && commit.readText("setup.py").contains("version_info");
   }
 
@@ -253,7 +250,18 @@ public final class ReleaseToCommitComparer {
     // differently depending on the Python version.
     return findings.sortedFindings().stream()
         .allMatch(finding ->
-            finding.type() == FindingType.NOT_CHECKED
-                && CythonGeneratedFileVerifier.hasCythonSource(finding.path(), commit));
+            finding.type() == FindingType.NOT_CHECKED && hasCythonSource(finding.path(), commit));
+  }
+
+  public static boolean isMetadata(String path) {
+    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || WheelPath.isInDistInfo(path);
+  }
+
+  /// Returns true if `path` is a C or C++ file that Cython may have generated from a committed
+  /// file.
+  public static boolean hasCythonSource(String path, CommitFileTree commitFiles) {
+    String stem = path.replaceFirst("(_api\\.h|\\.(c|cpp|cxx|h))$", "");
+    return !stem.equals(path)
+        && Stream.of(".pyx", ".py").anyMatch(suffix -> commitFiles.hasFile(stem + suffix));
   }
 }

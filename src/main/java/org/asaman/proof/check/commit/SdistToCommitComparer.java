@@ -4,13 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.BuildLockHeader;
+import org.asaman.engine.lock.file.HermeticLockDetector;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.CodedReason;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.python.CythonOutput;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.TestFiles;
@@ -91,7 +91,7 @@ record SdistToCommitComparer(
     } else if (commit.hasFile(path)) {
       collector.findings.addChangedFile(FindingType.CHANGED_SINCE_COMMIT, fileTrees, path, path);
       collector.findings.downgradeIfNeverLoaded(fileTrees, path, path);
-    } else if (CythonGeneratedFileVerifier.hasCythonSource(path, commit)
+    } else if (ReleaseToCommitComparer.hasCythonSource(path, commit)
         && sdist
             .readBytes(path)
             .map(content -> CythonOutput.parseVersion(content).isPresent())
@@ -261,13 +261,13 @@ record SdistToCommitComparer(
   private void reportMissingBuildLock() {
     // Machine code must match byte for byte only if the sdist has this lock file, so removing the
     // file would weaken verification.
-    String path = BuildLockFile.PROJECT_LOCK_NAME;
+    String path = BuildLockPaths.PROJECT_LOCK_NAME;
     if (!sdist.hasFile(path)
         && commit.hasFile(path)
         && commit
             .readBytes(path)
             .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
-            .map(BuildLockHeader::isHermetic)
+            .map(HermeticLockDetector::isHermetic)
             .orElse(true)) {
       collector.findings.addMissingFile(FindingType.ONLY_IN_COMMIT, path);
     }

@@ -10,12 +10,8 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
-import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.digest.Digest;
-import org.asaman.formats.requirements.Release;
 import org.asaman.proof.result.recipe.BuildDependencyConstraints;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildRecipe;
@@ -37,8 +33,7 @@ public record WheelAndSdistBuilder(
     return createFor(commit.sdist().uploadTime().orElseThrow(), rebuilder);
   }
 
-  private static WheelAndSdistBuilder createFor(
-      Instant commitTime, PublishedWheelRebuilder rebuilder) {
+  static WheelAndSdistBuilder createFor(Instant commitTime, PublishedWheelRebuilder rebuilder) {
     // If this Python version was released after the commit, use its release date instead. Older
     // build dependencies may not run on it.
     Instant dayAfterCommit = commitTime.plus(Duration.ofDays(1));
@@ -50,29 +45,6 @@ public record WheelAndSdistBuilder(
                 .orElse(dayAfterCommit)),
         rebuilder,
         Optional.empty());
-  }
-
-  /// Builds a wheel from a published sdist, with build dependencies as of the sdist's upload time.
-  public static PublishedWheelRebuilder.RebuiltWheel buildWheelOf(
-      Release release,
-      DistributionFile file,
-      Digest content,
-      PublishedWheelRebuilder rebuilder,
-      ProjectConfig config)
-      throws InterruptedException {
-    SourcePackage sdist =
-        rebuilder.readCachedSdist(
-            file.filename(),
-            content,
-            release,
-            GeneratedSourceFileVerifier.createBuildConfig(config, release, ""));
-    return createFor(file.uploadTime().orElseGet(Instant::now), rebuilder).build(sdist);
-  }
-
-  /// Builds a wheel from a commit, with default options.
-  public static PublishedWheelRebuilder.RebuiltWheel buildWheelOf(
-      SourcePackage commit, PublishedWheelRebuilder rebuilder) throws InterruptedException {
-    return createDefault(commit, rebuilder).build(commit);
   }
 
   WheelAndSdistBuilder withBuildDependencies(List<String> buildRequirements) {
@@ -94,8 +66,8 @@ public record WheelAndSdistBuilder(
   PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source, SdistFileListing listing)
       throws InterruptedException {
     return recipe.isPresent()
-        ? recipe.get().build(rebuilder, source, listing, buildDependencies)
-        : PublisherBuildSettings.ofPipBuild()
+        ? new RecipeBuilder(recipe.get()).build(rebuilder, source, listing, buildDependencies)
+        : new PublisherBuildImitator(PublisherBuildSettings.ofPipBuild())
             .build(
                 rebuilder, source, listing, buildDependencies, Optional.empty(), Optional.empty());
   }

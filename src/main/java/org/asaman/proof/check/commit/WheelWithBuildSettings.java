@@ -77,16 +77,17 @@ record WheelWithBuildSettings(WheelName name, Digest wheelDigest, WheelAndSdistB
                 ArchiveFileExtensions.isPureWheel(rebuiltWheel.filename())
                     || recipe.toolchain().isPresent());
     ToolSelection exactBuildDependencies =
-        recipe.pinBuildDependenciesByHash(Path.of(sdist.sdist().fileName()));
+        new RecipeBuilder(recipe).pinBuildDependenciesByHash(Path.of(sdist.sdist().fileName()));
     return new WheelWithBuildSettings(
         WheelName.parse(rebuiltWheel.filename()),
         cachedWheelDigest.isPresent()
             ? cachedWheelDigest.get()
-            : recipe
+            : new RecipeBuilder(recipe)
                 .build(rebuilder, sdist, readFileListing(sdist, rebuilder), exactBuildDependencies)
                 .digest(),
         new WheelAndSdistBuilder(
-            recipe.pinBuildDependenciesByVersion(defaultBuilder.buildDependencies().cutoff()),
+            new RecipeBuilder(recipe)
+                .pinBuildDependenciesByVersion(defaultBuilder.buildDependencies().cutoff()),
             rebuilder,
             rebuildSummary.recipe()));
   }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// The estimated time at which a published wheel was built. A rebuild uses the versions of the
 /// build dependencies that were available at that time.
@@ -86,7 +86,7 @@ record EstimatedWheelBuildDate(Instant instant, DateSource dateSource) {
       long wheelEpochSeconds, SdistFileListing sdistListing) {
     // `asaman build --release` stamps all sdist files with the release date, and the wheel with a
     // fixed default timestamp. Divide by 2, because ZIP rounds down to even seconds.
-    return wheelEpochSeconds / 2 == BuildSettings.DEFAULT_EPOCH / 2
+    return wheelEpochSeconds / 2 == WheelTimes.DEFAULT_EPOCH / 2
             && sdistListing.modificationTimes().distinct().count() == 1
         ? ReleaseDateFinder.newestPlausibleTime(sdistListing.modificationTimes())
         : Optional.empty();

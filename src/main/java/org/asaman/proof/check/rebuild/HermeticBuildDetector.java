@@ -8,10 +8,10 @@ import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTimes;
 import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 
 /// Detects whether a wheel was built with `asaman build --release --hermetic`, which uses a pinned
@@ -63,8 +63,8 @@ final class HermeticBuildDetector {
     // odd.
     long epoch =
         zipEpochSeconds
-            .filter(seconds -> seconds + 1 != BuildSettings.DEFAULT_EPOCH)
-            .orElse(BuildSettings.DEFAULT_EPOCH);
+            .filter(seconds -> seconds + 1 != WheelTimes.DEFAULT_EPOCH)
+            .orElse(WheelTimes.DEFAULT_EPOCH);
     return Stream.concat(
             Stream.of(WheelRepairSettings.AUTO),
             WheelBuildSettingsGuesser.findAuditwheelPlatform(wheel).stream())

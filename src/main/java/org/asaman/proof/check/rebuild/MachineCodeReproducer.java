@@ -21,6 +21,8 @@ import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.check.commit.PublisherBuildImitator;
+import org.asaman.proof.check.commit.RecipeBuilder;
 import org.asaman.proof.compare.diff.MachineCodeProver;
 import org.asaman.proof.result.ElfEquivalenceResult;
 import org.asaman.proof.result.FindingType;
@@ -187,18 +189,17 @@ record MachineCodeReproducer(
     RebuildRecipe candidate = recipe.withCompilerSettings(settings);
     Path wheelName = Path.of(comparer.publishedWheel().name().fileName());
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
-        candidate
-            .imitation()
+        new PublisherBuildImitator(candidate.imitation())
             .build(
                 wheelRebuilder,
                 context.source(),
                 context.sdistListing(),
-                candidate.pinBuildDependenciesByHash(wheelName),
+                new RecipeBuilder(candidate).pinBuildDependenciesByHash(wheelName),
                 crateCutoff,
                 candidate.compilation());
     return compare(
         recipe.withCompilerSettings(
-            settings.withCrateVersionsOf(rebuiltWheel, context.source().cargo())),
+            settings.withCrateVersions(rebuiltWheel.crates(), context.source().cargo())),
         rebuiltWheel);
   }
 

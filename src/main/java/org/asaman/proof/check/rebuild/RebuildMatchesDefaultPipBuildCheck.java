@@ -12,6 +12,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.commit.RecipeBuilder;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.WheelFileTree;
 import org.asaman.proof.result.FindingType;
@@ -117,7 +118,7 @@ final class RebuildMatchesDefaultPipBuildCheck {
     return context.build(
         rebuilder,
         keepsRepair ? defaults : defaults.withoutRepair(),
-        recipe.pinBuildDependenciesByVersion(Instant.now()),
+        new RecipeBuilder(recipe).pinBuildDependenciesByVersion(Instant.now()),
         compiler);
   }
 

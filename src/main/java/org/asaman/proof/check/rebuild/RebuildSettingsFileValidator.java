@@ -16,6 +16,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.proof.check.commit.PublisherBuildImitator;
+import org.asaman.proof.check.commit.RecipeBuilder;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.recipe.HermeticRebuildSettings;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
@@ -58,7 +60,7 @@ record RebuildSettingsFileValidator(
               lockedSettings.get().parseToolchain(), lockedSettings.get().epoch())
           .checkUntrustedTools(
               source.with(new PackagePins(List.of(), lockedSettings.get().switches())),
-              recipe.pinBuildDependenciesByHash(request.file()),
+              new RecipeBuilder(recipe).pinBuildDependenciesByHash(request.file()),
               Set.of(),
               BuildVariant.NONE);
       return;
@@ -87,11 +89,12 @@ record RebuildSettingsFileValidator(
                 + unneededPackages.getFirst().displayName());
       }
     }
-    publisherSettings.validateBuildDependencies(
-        recipe.toolchain().map(rebuilder::withToolchain).orElse(rebuilder),
-        source,
-        sdistListing,
-        recipe.pinBuildDependenciesByHash(request.file()));
+    new PublisherBuildImitator(publisherSettings)
+        .validateBuildDependencies(
+            recipe.toolchain().map(rebuilder::withToolchain).orElse(rebuilder),
+            source,
+            sdistListing,
+            new RecipeBuilder(recipe).pinBuildDependenciesByHash(request.file()));
   }
 
   private AsamanException mismatchError(String summary) {

@@ -29,6 +29,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
+import org.asaman.proof.check.commit.RecipeBuilder;
 import org.asaman.proof.check.rebuild.WheelBuildSettingsGuesser.BuildSettingsGuess;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.RebuildSimilarityLevel;
@@ -69,9 +70,9 @@ record WheelBuildSettingsFinder(
     new RebuildSettingsFileValidator(
             context.source(), context.sdistListing(), publishedWheel(), request)
         .validate(rebuilder);
-    ToolSelection tools = recipe.pinBuildDependenciesByHash(request.file());
+    ToolSelection tools = new RecipeBuilder(recipe).pinBuildDependenciesByHash(request.file());
     PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
-        recipe.build(rebuilder, context.source(), context.sdistListing(), tools);
+        new RecipeBuilder(recipe).build(rebuilder, context.source(), context.sdistListing(), tools);
     return new WheelRebuildAttempt(recipe, context.comparer().compare(rebuiltWheel), List.of());
   }
 
@@ -276,7 +277,8 @@ record WheelBuildSettingsFinder(
       PublishedWheelRebuilder.RebuiltWheel rebuiltWheel;
       try {
         rebuiltWheel =
-            settings.build(
+            RecipeBuilder.buildHermetically(
+                settings,
                 interpreters.preferredRebuilder(),
                 source,
                 new ToolSelection.Resolved(List.of(), dependencyCutoff));
@@ -479,7 +481,7 @@ record WheelBuildSettingsFinder(
             .map(rootfs -> rootfs.digest().toString()),
         publisherSettings,
         compilerSettings.map(
-            settings -> settings.withCrateVersionsOf(rebuiltWheel, source.cargo())),
+            settings -> settings.withCrateVersions(rebuiltWheel.crates(), source.cargo())),
         hermeticSettings);
   }
 }

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.conda.PackagePins;
-import org.asaman.engine.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -22,6 +21,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
+import org.asaman.formats.wheel.WheelTimes;
 import org.asaman.proof.result.RebuildSimilarityLevel;
 import org.asaman.proof.result.VerificationFinding;
 import org.asaman.proof.result.VerificationResultCause;
@@ -110,7 +110,7 @@ record WheelBuildSettingsGuesser(
                     wheel.timestamps().size() == 1 && !BACKEND_DEFAULT_TIMESTAMPS.contains(time))
                 // ZIP rounds timestamps down to even seconds, so restore asaman's default
                 // timestamp, which is odd.
-                .map(time -> time + 1 == BuildSettings.DEFAULT_EPOCH ? time + 1 : time),
+                .map(time -> time + 1 == WheelTimes.DEFAULT_EPOCH ? time + 1 : time),
             umaskGuesser.guessUmask(),
             umaskGuesser.guessSourcePermissions(),
             wheel.zipSystem(),

@@ -6,6 +6,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.proof.check.commit.PublisherBuildImitator;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.result.recipe.PublisherBuildSettings;
 import org.asaman.proof.result.recipe.RebuildCompilerSettings;
@@ -28,7 +29,8 @@ record WheelRebuildInputs(
       PublishedWheelRebuilder.ToolSelection tools,
       Optional<RebuildCompilerSettings> compilerSettings)
       throws InterruptedException {
-    return settings.build(rebuilder, source, sdistListing, tools, crateCutoff, compilerSettings);
+    return new PublisherBuildImitator(settings)
+        .build(rebuilder, source, sdistListing, tools, crateCutoff, compilerSettings);
   }
 
   NativeDependencyScanner scanSource() {

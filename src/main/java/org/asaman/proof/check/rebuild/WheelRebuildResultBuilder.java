@@ -9,6 +9,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.proof.check.commit.RecipeBuilder;
 import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.WheelToVerify;
 import org.asaman.proof.result.DistributionFileId;
@@ -19,7 +20,6 @@ import org.asaman.proof.result.WheelPublicationInfo;
 import org.asaman.proof.result.WheelToSdistComparisonResult;
 import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.recipe.LocalRebuildSummary;
-import org.asaman.proof.result.recipe.RebuiltWheelInfo;
 
 /// Builds the verification result for one wheel, from details collected during the rebuild, such as
 /// the number of attempts.
@@ -151,7 +151,7 @@ final class WheelRebuildResultBuilder {
                     .orElse(""),
                 closestRebuild.map(WheelRebuildAttempt::recipe),
                 closestRebuild.map(
-                    rebuild -> RebuiltWheelInfo.of(rebuild.comparison().rebuiltWheel())),
+                    rebuild -> RecipeBuilder.describe(rebuild.comparison().rebuiltWheel())),
                 suggestedImage,
                 attemptCount,
                 Duration.ofNanos(System.nanoTime() - startNanos)));

@@ -5,13 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitRefs;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -20,6 +18,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.commit.SourceBuilder;
 import org.asaman.proof.check.repository.BranchCommitMatcher;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseBaseline;
@@ -201,12 +200,10 @@ record CommitComparison(
   ///
   /// @param builders used to build the commit if some files differ; pass an empty list to skip that
   Optional<ComparisonResult> compare(
-      SdistOrWheelWithGitBlobIds otherFiles,
-      List<PublishedWheelRebuilder> builders,
-      ProjectConfig config)
+      SdistOrWheelWithGitBlobIds otherFiles, List<SourceBuilder> builders)
       throws InterruptedException {
     return readCommit((commit, directory) ->
-        ReleaseToCommitComparer.compare(release, otherFiles, commit, directory, builders, config));
+        ReleaseToCommitComparer.compare(release, otherFiles, commit, directory, builders));
   }
 
   interface CommitReader<T> {

@@ -15,7 +15,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.wheel.WheelPath;
-import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.UnexplainedFiles;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.FileContentFingerprint;
@@ -248,7 +248,7 @@ final class CompilerInputFinder {
     }
     // Of the metadata files, only `entry_points.txt` can affect the build: setuptools loads plugins
     // from the project's own entry points.
-    if (GeneratedSourceFileVerifier.isMetadata(path)) {
+    if (ReleaseToCommitComparer.isMetadata(path)) {
       return path.endsWith("/entry_points.txt");
     }
     return !AuxiliaryFiles.isOutsideWheels(path) && !isInstalledInPackage(path);

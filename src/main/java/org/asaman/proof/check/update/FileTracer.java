@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
@@ -26,8 +25,9 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.proof.buildsystem.PredictedWheelContents;
 import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.commit.SourceBuilder;
 import org.asaman.proof.check.quick.WheelToSdistComparer;
 import org.asaman.proof.check.rules.FindingCollector;
 import org.asaman.proof.compare.filetree.FileTree;
@@ -163,8 +163,8 @@ final class FileTracer {
         .filter(_ -> isAboutContent(finding) && !hidesModule(path))
         .map(original -> source.sdist().orElseThrow().trace(original))
         .filter(trace -> trace.fact() != Fact.DIFFERS)
-        .filter(trace ->
-            trace.fact() != Fact.MEETS_RULE || !GeneratedSourceFileVerifier.isMetadata(path))
+        .filter(
+            trace -> trace.fact() != Fact.MEETS_RULE || !ReleaseToCommitComparer.isMetadata(path))
         .filter(trace -> trace.fact() != Fact.EQUALS_COMMIT || !isExcludedModule(path))
         .orElse(Trace.ofDifference(finding));
   }
@@ -345,12 +345,12 @@ final class FileTracer {
                 VerificationFinding::path, finding -> finding, (first, _) -> first, TreeMap::new));
   }
 
-  private ComparisonResult compareWithCommit(List<PublishedWheelRebuilder> builders)
+  private ComparisonResult compareWithCommit(List<SourceBuilder> builders)
       throws InterruptedException {
     return source
         .commit()
         .orElseThrow()
-        .compare(archive, builders, source.resources().config())
+        .compare(archive, builders)
         .orElseThrow(() ->
             AsamanException.badFile(archive.fileName(), "could not be compared with the commit"));
   }

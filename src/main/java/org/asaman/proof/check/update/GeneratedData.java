@@ -16,7 +16,7 @@ import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.python.PickleReader;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
-import org.asaman.proof.check.commit.GeneratedSourceFileVerifier;
+import org.asaman.proof.check.commit.ReleaseToCommitComparer;
 import org.asaman.proof.check.tripwire.ModuleNames;
 import org.asaman.proof.compare.filetree.FileTree;
 
@@ -108,7 +108,7 @@ record GeneratedData(
             && !path.startsWith(InstalledLayout.DIST_INFO)
             && !WEB_FILE_PATTERN.matcher(path).matches()
             && !SdistBuildInputs.isSourceOrSettings(path)
-            && !GeneratedSourceFileVerifier.isMetadata(path);
+            && !ReleaseToCommitComparer.isMetadata(path);
     if (isData && files.readBytes(path).flatMap(PickleReader::listGlobals).isPresent()) {
       return Optional.of(AssetKind.PICKLE);
     }

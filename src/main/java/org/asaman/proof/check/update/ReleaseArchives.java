@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.git.OpenClones;
 import org.asaman.formats.digest.Digest;
@@ -13,7 +12,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.commit.WheelAndSdistBuilder;
+import org.asaman.proof.check.commit.SourceBuilder;
 import org.asaman.proof.check.repository.ReleaseBaseline;
 import org.asaman.proof.check.repository.RepositoryClaims;
 import org.asaman.proof.compare.filetree.OpenArchives;
@@ -96,13 +95,8 @@ public final class ReleaseArchives implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      PublishedWheelRebuilder.RebuiltWheel wheel =
-          WheelAndSdistBuilder.buildWheelOf(
-              release,
-              sdist,
-              download(sdist),
-              resources.builders().get().getFirst(),
-              resources.config());
+      SourceBuilder.Wheel wheel =
+          resources.builders().get().getFirst().buildSdist(release, sdist, download(sdist));
       return Optional.of(files.open(wheel.fileName(), wheel.digest()));
     } catch (AsamanException e) {
       e.rethrowIfTransient();

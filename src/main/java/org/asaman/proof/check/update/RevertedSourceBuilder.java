@@ -8,20 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.comparison.ComparisonBuild;
 import org.asaman.engine.build.comparison.WheelDigests;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.commit.WheelAndSdistBuilder;
-import org.asaman.proof.check.commit.WheelBuiltFromCommitCheck;
+import org.asaman.proof.check.commit.SourceBuilder;
 
 /// Builds an update without some of the differences between its sdist and its commit.
 record RevertedSourceBuilder(
@@ -58,17 +54,15 @@ record RevertedSourceBuilder(
     if (!build.patchedFiles().isEmpty()) {
       return false;
     }
-    PublishedWheelRebuilder rebuilder = resources.builders().get().getFirst();
-    Optional<Supplier<SourcePackage>> source =
-        comparison.readCommit((commit, directory) ->
-            WheelBuiltFromCommitCheck.readCommitSource(
-                commit, directory, comparison.release(), rebuilder, resources.config()));
-    if (source.isEmpty()) {
+    SourceBuilder builder = resources.builders().get().getFirst();
+    Optional<SourceBuilder.PreparedBuild> commitBuild =
+        comparison.readCommit(
+            (commit, directory) -> builder.prepareCommit(comparison.release(), commit, directory));
+    if (commitBuild.isEmpty()) {
       return false;
     }
     try {
-      PublishedWheelRebuilder.RebuiltWheel wheel =
-          WheelAndSdistBuilder.buildWheelOf(source.get().get(), rebuilder);
+      SourceBuilder.Wheel wheel = commitBuild.get().run();
       Path file = resources.store().verifiedPath(wheel.digest());
       return WheelDigests.read(file, WheelName.parse(wheel.fileName())).machineCode().size()
           <= binaryCount;

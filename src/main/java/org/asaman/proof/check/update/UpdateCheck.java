@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.event.ProgressEvent;
 import org.asaman.engine.event.ProgressListener;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -24,7 +23,6 @@ import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.GitRepositoryConfig;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -33,6 +31,7 @@ import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.commit.ReleaseToCommitComparer.ComparisonResult;
+import org.asaman.proof.check.commit.SourceBuilder;
 import org.asaman.proof.check.repository.DeclaredSourceRepository;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
 import org.asaman.proof.check.repository.ReleaseRepositoryFinder;
@@ -75,9 +74,8 @@ public final class UpdateCheck {
   public record Resources(
       PublishedDistributionFetcher fetcher,
       Supplier<GitRepositoryCheck> repositories,
-      Supplier<List<PublishedWheelRebuilder>> builders,
+      Supplier<List<SourceBuilder>> builders,
       Supplier<List<PythonInterpreter>> pythons,
-      ProjectConfig config,
       GitRepositoryConfig repositoryConfig) {
     DiskCacheStore store() {
       return fetcher.store();

@@ -28,7 +28,7 @@ public final class BuildDependencyConstraints {
   /// @param originalDependencies the build dependencies of the original build
   /// @param allowedExtraNames the names of the packages that may be taken from
   ///   `originalDependencies`, such as `wheel`
-  static PublishedWheelRebuilder.ToolSelection selectExtraDependencies(
+  public static PublishedWheelRebuilder.ToolSelection selectExtraDependencies(
       SourcePackage source,
       PublishedWheelRebuilder.ToolSelection originalDependencies,
       Set<String> allowedExtraNames) {

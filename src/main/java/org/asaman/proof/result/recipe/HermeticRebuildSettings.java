@@ -1,15 +1,12 @@
 package org.asaman.proof.result.recipe;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.conda.CondaPackage;
 import org.asaman.engine.conda.PackagePins;
 import org.asaman.engine.conda.PinnedToolchain;
-import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// The settings for rebuilding a wheel that was released with a pinned Python and compilers
 /// (`asaman build --release --hermetic`).
@@ -32,26 +29,13 @@ public record HermeticRebuildSettings(
     switches.forEach(PackagePins::requireValidSwitch);
     RebuildRecipe.requireMatch(
         platform, WheelRepairSettings.AUTO + "|" + PublisherBuildSettings.PLATFORM_TAG_REGEX);
-    if (epoch < 0 || epoch > BuildSettings.MAX_EPOCH) {
+    if (epoch < 0 || epoch > WheelTimes.MAX_EPOCH) {
       throw new IllegalArgumentException("the timestamp is out of range for a wheel");
     }
   }
 
   public PinnedToolchain parseToolchain() {
     return PinnedToolchain.parse(toolchain, packages);
-  }
-
-  public PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder rebuilder,
-      SourcePackage source,
-      PublishedWheelRebuilder.ToolSelection tools)
-      throws InterruptedException {
-    return rebuilder
-        .withHermeticToolchain(parseToolchain(), epoch)
-        .buildAndRepair(
-            source.with(new PackagePins(List.of(), switches)),
-            tools,
-            new WheelRepairSettings(Optional.of(platform), strip));
   }
 
   /// Returns a report line that lists the conda-forge packages and environment variables used for

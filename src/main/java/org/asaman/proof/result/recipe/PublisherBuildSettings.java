@@ -3,21 +3,12 @@ package org.asaman.proof.result.recipe;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.conda.PackagePins;
-import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.wheel.WheelTimes;
 
 /// The settings of the publisher's build, as inferred from the published wheel.
 ///
@@ -50,9 +41,6 @@ public record PublisherBuildSettings(
 
   public static final String STABLE_ABI_OPTION = "--py-limited-api";
 
-  /// The permission bits that Python reports for most files on Windows.
-  private static final int WINDOWS_FILE_MODE = 0666;
-
   /// Matches a Python tag such as `py3` or `cp38`.
   public static final String PYTHON_TAG_REGEX = "(py|cp|pp)[0-9]{1,3}";
 
@@ -73,7 +61,7 @@ public record PublisherBuildSettings(
     switches.forEach(name -> RebuildRecipe.requireMatch(name, PackagePins.SWITCH_REGEX));
     // Only the options that set the wheel's Python and ABI tags may be passed to `bdist_wheel`.
     options.forEach(option -> RebuildRecipe.requireMatch(option, BDIST_WHEEL_OPTION_REGEX));
-    if (canonicalTime.filter(time -> time < 0 || time > BuildSettings.MAX_EPOCH).isPresent()) {
+    if (canonicalTime.filter(time -> time < 0 || time > WheelTimes.MAX_EPOCH).isPresent()) {
       throw new IllegalArgumentException("the timestamp is out of range for a wheel");
     }
     RebuildRecipe.requireMatch(umask, "0[0-7]{2}");
@@ -91,8 +79,7 @@ public record PublisherBuildSettings(
   /// Returns the settings of a pip build, in which the source files keep the permissions and
   /// timestamps from the sdist.
   public static PublisherBuildSettings ofPipBuild() {
-    return createDefault(
-        BuildSettings.DEFAULT_EPOCH, SourceFileAttributes.FILTERED, Optional.empty());
+    return createDefault(WheelTimes.DEFAULT_EPOCH, SourceFileAttributes.FILTERED, Optional.empty());
   }
 
   private static PublisherBuildSettings createDefault(
@@ -141,133 +128,6 @@ public record PublisherBuildSettings(
     public String toString() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
-  }
-
-  /// Builds a wheel from the source with these settings.
-  ///
-  /// @param sdistListing supplies the permissions and timestamps of the source files
-  /// @param publisherBuildTime the time at which the published wheel was built
-  public PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder rebuilder,
-      SourcePackage source,
-      SdistFileListing sdistListing,
-      PublishedWheelRebuilder.ToolSelection buildDependencies,
-      Optional<Instant> publisherBuildTime,
-      Optional<RebuildCompilerSettings> compilerSettings)
-      throws InterruptedException {
-    BuildVariant variant = createBuildVariant(source, sdistListing);
-    PublishedWheelRebuilder.RebuiltWheel rebuiltWheel =
-        compilerSettings
-            .flatMap(RebuildCompilerSettings::parseToolchain)
-            .map(rebuilder::withToolchain)
-            .orElse(rebuilder)
-            .build(
-                BuildDependencyConstraints.addBuildConstraints(source, buildDependencies),
-                BuildDependencyConstraints.selectExtraDependencies(
-                    source, buildDependencies, listImpliedBuildDependencies(source)),
-                compilerSettings
-                    .map(settings -> settings.applyTo(variant, source.cargo(), publisherBuildTime))
-                    .orElse(variant));
-    return canonicalTime
-        .map(time -> rebuilder.canonicalize(source, rebuiltWheel, time))
-        .orElse(rebuiltWheel);
-  }
-
-  /// Throws if `buildDependencies` includes a package that the build does not need. The list is
-  /// untrusted, and an extra package could inject code into the build.
-  public void validateBuildDependencies(
-      PublishedWheelRebuilder rebuilder,
-      SourcePackage source,
-      SdistFileListing sdistListing,
-      PublishedWheelRebuilder.ToolSelection.Exact buildDependencies)
-      throws InterruptedException {
-    rebuilder.checkUntrustedTools(
-        source,
-        buildDependencies,
-        listImpliedBuildDependencies(source),
-        createBuildVariant(source, sdistListing));
-  }
-
-  /// Returns the build dependencies that these settings need even if the source does not declare
-  /// them, such as `mypy` for mypyc.
-  private Set<String> listImpliedBuildDependencies(SourcePackage source) {
-    Set<String> buildDependencies =
-        new HashSet<>(PackagePins.impliedBuildTools(switches, source.name()));
-    if (!mypyc.isEmpty()) {
-      buildDependencies.add("mypy");
-    }
-    if (!mypyc.isEmpty() || source.buildSystem().backend().startsWith("setuptools")) {
-      buildDependencies.addAll(List.of("setuptools", "wheel"));
-    }
-    return buildDependencies;
-  }
-
-  private BuildVariant createBuildVariant(SourcePackage source, SdistFileListing sdistListing) {
-    BuildVariant variant =
-        BuildVariant.NONE
-            .withFreshProcesses()
-            .withUmask(umask)
-            .withRunnerOption("members", collectModesAndTimestamps(sdistListing))
-            .withRunnerOption("zip_system", zipSystem)
-            .withRunnerOption("extensions", extensions)
-            .withoutVariable("SOURCE_DATE_EPOCH");
-    if (frontEnd == FrontEnd.BDIST_WHEEL) {
-      variant = variant.withRunnerOption("bdist_wheel", options);
-    }
-    if (options.contains(STABLE_ABI_OPTION)) {
-      variant =
-          variant
-              .withVariable("EXTENSION_HELPERS_PY_LIMITED_API", options.getLast())
-              .withVariable("SKBUILD_WHEEL_PY_API", options.getLast());
-    }
-    if (sourceDateEpoch.isPresent()) {
-      variant = variant.withVariable("SOURCE_DATE_EPOCH", sourceDateEpoch.get().toString());
-    }
-    if (!extensions) {
-      // Many build scripts skip their extension modules if `PURE` or `<NAME>_NO_EXTENSIONS` is set.
-      String variablePrefix = source.name().value().toUpperCase(Locale.ROOT).replace('-', '_');
-      variant =
-          variant.withVariable("PURE", "1").withVariable(variablePrefix + "_NO_EXTENSIONS", "1");
-    }
-    for (String name : switches) {
-      variant = variant.withVariable(name, "1");
-    }
-    if (!mypyc.isEmpty()) {
-      variant = variant.withRunnerOption("with_mypyc", mypyc);
-    }
-    if (platform.isPresent()) {
-      String publisherFolder = folder.orElse(COMMON_SOURCE_DIRECTORIES.getFirst());
-      String prefixMap = PublishedWheelRebuilder.sourceFolder(source) + "=" + publisherFolder;
-      variant =
-          variant
-              .withRunnerOption("platform", platform.get())
-              .withVariable("CPPFLAGS", "-ffile-prefix-map=" + prefixMap);
-    }
-    return variant;
-  }
-
-  /// Returns the `[permission bits, timestamp]` to set on the source files before the build, keyed
-  /// by path.
-  private SortedMap<String, List<Long>> collectModesAndTimestamps(SdistFileListing sdistListing) {
-    // `PLAIN` ignores the sdist's file attributes, so the map then stays empty.
-    SortedMap<String, List<Long>> attributesByPath = new TreeMap<>();
-    sdistListing
-        .files()
-        .forEach((path, member) -> {
-          if (sourceFiles != SourceFileAttributes.PLAIN && member.mode().isPresent()) {
-            long mode = toExtractedMode(member.mode().get());
-            attributesByPath.put(path, List.of(mode, member.time().orElse(0L)));
-          }
-        });
-    return attributesByPath;
-  }
-
-  private int toExtractedMode(int sdistMode) {
-    // Keep the sdist's executable bits, so that a wheel cannot drop them by claiming a Windows
-    // build.
-    return zipSystem == 0
-        ? WINDOWS_FILE_MODE | (sdistMode & 0111)
-        : sourceFiles == SourceFileAttributes.FILTERED ? sdistMode & ~022 : sdistMode;
   }
 
   /// Returns a copy that builds with `setup.py bdist_wheel` and the given arguments.

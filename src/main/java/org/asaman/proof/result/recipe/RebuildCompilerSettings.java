@@ -3,19 +3,11 @@ package org.asaman.proof.result.recipe;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.buildenv.BuildVariant;
 import org.asaman.engine.conda.PinnedToolchain;
-import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 
@@ -122,13 +114,13 @@ public record RebuildCompilerSettings(
     return copyWith(crateVersions, linkOrder, adjustments);
   }
 
-  /// Returns a copy of these settings that pins the Rust crate versions used to build
-  /// `rebuiltWheel`, unless a `Cargo.lock` already pins them.
-  public RebuildCompilerSettings withCrateVersionsOf(
-      PublishedWheelRebuilder.RebuiltWheel rebuiltWheel, CargoFilePaths cargoFiles) {
+  /// Returns a copy of these settings that pins the Rust crate versions that a rebuild has used,
+  /// unless a `Cargo.lock` already pins them.
+  public RebuildCompilerSettings withCrateVersions(
+      List<String> usedCrates, CargoFilePaths cargoFiles) {
     return cargoFiles.lacksLock()
         ? copyWith(
-            rebuiltWheel.crates().stream()
+            usedCrates.stream()
                 .map(RegistryCrate::parse)
                 .map(RegistryCrate::folderName)
                 .filter(crateDirectory -> crateDirectory.matches(RegistryCrate.FOLDER_REGEX))
@@ -154,64 +146,5 @@ public record RebuildCompilerSettings(
         python,
         linkOrder,
         newAdjustments);
-  }
-
-  /// Returns a copy of `buildConfiguration` with these compiler settings added.
-  ///
-  /// @param publisherBuildTime the time at which the published wheel was built; used to resolve
-  ///   Rust crates if there is no `Cargo.lock`
-  public BuildVariant applyTo(
-      BuildVariant buildConfiguration,
-      CargoFilePaths cargoFiles,
-      Optional<Instant> publisherBuildTime) {
-    BuildVariant variant =
-        cargoFiles.lacksLock()
-            ? buildConfiguration.withCrateConstraints(
-                new CrateVersionConstraints(crateVersions, publisherBuildTime))
-            : buildConfiguration;
-    Map<String, String> compilerProperties = new TreeMap<>();
-    Map.of("source", source, "headers", headers, "crates", crates, "python", python)
-        .forEach((name, value) -> value.ifPresent(text -> compilerProperties.put(name, text)));
-    if (adjustments.contains(CompilerAdjustment.SYSTEM_LIBRARIES)) {
-      compilerProperties.put("libraries", "system");
-    }
-    if (adjustments.contains(CompilerAdjustment.RED_HAT_START_UP)) {
-      compilerProperties.put("start_up", "Red Hat");
-    }
-    if (adjustments.contains(CompilerAdjustment.PLAIN_HELPERS)) {
-      compilerProperties.put("helpers", "plain");
-    }
-    if (adjustments.contains(CompilerAdjustment.PADDED_START_UP)) {
-      compilerProperties.put("padding", "5");
-    }
-    if (adjustments.contains(CompilerAdjustment.LONG_START_UP)) {
-      compilerProperties.put("padding", "9");
-    }
-    if (toolchain.equals(IMAGE_TOOLCHAIN)) {
-      // The build then also uses the compiler flags of the image's Python.
-      compilerProperties.put("image", "yes");
-    }
-    if (!checkouts.isEmpty()) {
-      compilerProperties.put("checkouts", String.join(" ", checkouts));
-    }
-    if (!linked.isEmpty()) {
-      compilerProperties.put(
-          "linked",
-          linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
-    }
-    return (adjustments.contains(CompilerAdjustment.CARGO_TARGET)
-            ? variant.withVariable(
-                "CARGO_BUILD_TARGET", LinuxTargetPlatform.BUILD_HOST.triple("unknown"))
-            : variant)
-        .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
-        .withRunnerOption(
-            "compiler",
-            Map.of(
-                "options",
-                options,
-                "link_options",
-                options.stream().filter("-pthread"::equals).toList(),
-                "facts",
-                compilerProperties));
   }
 }

@@ -9,16 +9,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.conda.PinnedToolchain;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.PackageIndexOptions;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -208,45 +204,5 @@ public record RebuildRecipe(
         imitation.withoutRepair(),
         Optional.of(compilerSettings),
         hermetic);
-  }
-
-  /// Builds a wheel from `source` with these settings and the given build dependencies.
-  ///
-  /// @param listing supplies the permissions and timestamps of the source files
-  public PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder rebuilder,
-      SourcePackage source,
-      SdistFileListing listing,
-      PublishedWheelRebuilder.ToolSelection buildDependencies)
-      throws InterruptedException {
-    // A toolchain that the sdist pins overrides the settings inferred from the published wheel.
-    return hermetic.isPresent()
-        ? hermetic
-            .get()
-            .build(
-                rebuilder,
-                BuildDependencyConstraints.addBuildConstraints(source, buildDependencies),
-                BuildDependencyConstraints.selectExtraDependencies(
-                    source, buildDependencies, Set.of()))
-        : imitation.build(rebuilder, source, listing, buildDependencies, asOf, compilation);
-  }
-
-  /// Returns the original build's dependencies, each pinned by version and hash.
-  ///
-  /// @param recipeFile the `.recipe.json` file that lists them, for error messages
-  public PublishedWheelRebuilder.ToolSelection.Exact pinBuildDependenciesByHash(Path recipeFile) {
-    return new PublishedWheelRebuilder.ToolSelection.Exact(
-        tools.stream().map(BuildDependencyWheel::toPinnedRequirement).toList(), recipeFile);
-  }
-
-  /// Returns the original build's dependencies as `name==version` pins without hashes.
-  ///
-  /// @param defaultCutoff the `--exclude-newer` time to use if the original build had none
-  public PublishedWheelRebuilder.ToolSelection.Resolved pinBuildDependenciesByVersion(
-      Instant defaultCutoff) {
-    // Without hashes, the resolver can still add packages that the original build did not need.
-    return new PublishedWheelRebuilder.ToolSelection.Resolved(
-        tools.stream().map(BuildDependencyWheel::toRequirementString).toList(),
-        asOf.orElse(defaultCutoff));
   }
 }

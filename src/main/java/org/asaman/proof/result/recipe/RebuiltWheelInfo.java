@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
-import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.formats.buildrecord.BuildRecord;
 
 /// Describes a wheel that was rebuilt for comparison with a published wheel.
@@ -18,13 +17,4 @@ public record RebuiltWheelInfo(
     String action,
     List<String> crates,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<BuildRecord.Graft> libraries) {
-  public static RebuiltWheelInfo of(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
-    return new RebuiltWheelInfo(
-        rebuiltWheel.fileName(),
-        rebuiltWheel.digest().hash(),
-        rebuiltWheel.actionDigest().hash(),
-        rebuiltWheel.crates(),
-        rebuiltWheel.libraries());
-  }
-}
+        List<BuildRecord.Graft> libraries) {}

@@ -31,6 +31,7 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -130,7 +131,7 @@ final class BuildLockReaderTest {
   void rejectsLockFileOwnedByAnotherUser() throws IOException {
     Path requirements = Files.createFile(folder.resolve("r.txt"));
     assertThat(BuildLockFile.read(requirements)).isEmpty();
-    Path lock = Files.createFile(BuildLockFile.pathFor(requirements));
+    Path lock = Files.createFile(BuildLockPaths.pathFor(requirements));
     FileOwnerChanger.assignToOtherUser(lock);
     Files.setAttribute(folder, "unix:mode", 01777);
     assertThatThrownBy(() -> BuildLockFile.read(requirements))
@@ -294,7 +295,7 @@ final class BuildLockReaderTest {
     "pylock.toml, pylock.toml.build.toml",
   })
   void namesLockFileAfterRequirementsFile(Path input, Path lock) {
-    assertThat(BuildLockFile.pathFor(input)).isEqualTo(lock);
+    assertThat(BuildLockPaths.pathFor(input)).isEqualTo(lock);
     assertThat(lock.toString()).doesNotMatch("pylock\\.[^.]+\\.toml");
   }
 

@@ -2,7 +2,6 @@ package org.asaman.proof.check.commit;
 
 import java.util.List;
 import org.asaman.engine.source.git.GitCommitTree;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.filetree.SdistOrWheelWithGitBlobIds;
 
@@ -16,7 +15,6 @@ public final class ReleaseToCommitComparerFixture {
       GitCommitTree tree,
       String projectDirectory)
       throws InterruptedException {
-    return ReleaseToCommitComparer.compare(
-        release, files, tree, projectDirectory, List.of(), ProjectConfig.NONE);
+    return ReleaseToCommitComparer.compare(release, files, tree, projectDirectory, List.of());
   }
 }

@@ -537,8 +537,7 @@ class ReleaseToCommitComparerTest {
             files,
             commitTree.orElseThrow(),
             "project",
-            List.of(rebuilder.get()),
-            ProjectConfig.NONE)
+            List.of(new SandboxedSourceBuilder(rebuilder.get(), ProjectConfig.NONE)))
         : ReleaseToCommitComparerFixture.compare(
             RELEASE, files, commitTree.orElseThrow(), "project");
   }

@@ -14,7 +14,6 @@ import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.git.GitRetryPolicy;
 import org.asaman.formats.config.GitRepositoryConfig;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.repository.GitRepositoryCheck;
@@ -62,7 +61,6 @@ final class UpdateCheckFixture {
                   repositories,
                   List::of,
                   List::of,
-                  ProjectConfig.NONE,
                   config))
           .run(
               List.of(
