@@ -19,9 +19,6 @@ import org.asaman.proof.result.WheelVerificationResult;
 import org.asaman.proof.result.policy.VerificationPolicy;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
-import org.asaman.proof.service.TrustedBuilders;
-import org.asaman.proof.service.VerifyOptions;
-import org.asaman.proof.service.WheelVerificationService;
 import org.asaman.sync.build.BranchWheelRebuilds;
 import org.asaman.sync.build.OnlyBinaryWheels;
 import org.asaman.sync.check.BuiltWheelCheck;
@@ -43,7 +40,7 @@ record GateStep(
     WheelBuildService engine,
     SyncLog log,
     UpdateStep updates,
-    TrustedBuilders.Connector builderConnector,
+    PublishedWheelChecker publishedWheels,
     List<String> command,
     Optional<LockedInterpreter> python) {
   /// Checks a plan that has all its wheels.
@@ -148,19 +145,12 @@ record GateStep(
     if (!published.isEmpty()) {
       BuildRequest build = plan.request().build().withPythons(List.of());
       results.addAll(
-          new WheelVerificationService(
-                  engine,
-                  VerifyOptions.forProject(
-                      engine.program(),
-                      build,
-                      plan.request().readVerifyConfig(),
-                      builderConnector,
-                      policy),
-                  _ -> {})
-              .checkPublishedWheels(
-                  new WheelsFromAsamanSync(
-                      build, plan.project().targets().getFirst().input(), List.of(), published),
-                  plan.request().sources().mayBuild()));
+          publishedWheels.check(
+              new WheelsFromAsamanSync(
+                  build, plan.project().targets().getFirst().input(), List.of(), published),
+              plan.request().readVerifyConfig(),
+              policy,
+              plan.request().sources().mayBuild()));
     }
     return List.copyOf(results);
   }

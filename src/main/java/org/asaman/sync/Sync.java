@@ -18,7 +18,6 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.service.TrustedBuilders;
 import org.asaman.sync.build.BundleCheck;
 import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.FetchStep;
@@ -64,7 +63,7 @@ import org.asaman.sync.write.WriteStep;
 /// @param checksAll whether to check the releases that were never compared with their commits
 public record Sync(
     WheelBuildService engine,
-    TrustedBuilders.Connector builderConnector,
+    PublishedWheelChecker publishedWheels,
     ProgressListener listener,
     Consumer<SyncChange> changes,
     boolean quiet,
@@ -95,7 +94,7 @@ public record Sync(
               engine,
               log,
               updates,
-              builderConnector,
+              publishedWheels,
               command,
               target.map(env -> LockedInterpreter.of(env.python())));
       plan =

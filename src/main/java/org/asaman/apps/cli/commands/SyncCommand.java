@@ -40,6 +40,8 @@ import org.asaman.proof.result.PackageChange;
 import org.asaman.proof.result.VerificationScope;
 import org.asaman.proof.result.policy.VerificationRunResult;
 import org.asaman.proof.result.policy.WheelVerificationVerdict;
+import org.asaman.proof.service.VerifyOptions;
+import org.asaman.proof.service.WheelVerificationService;
 import org.asaman.sync.DryRun;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncReport;
@@ -371,7 +373,17 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
     SyncResult result =
         new Sync(
                 service,
-                TrustedAttestationFetcher::new,
+                (wheels, config, policy, mayBuild) ->
+                    new WheelVerificationService(
+                            service,
+                            VerifyOptions.forProject(
+                                service.program(),
+                                wheels.buildRequest(),
+                                config,
+                                TrustedAttestationFetcher::new,
+                                policy),
+                            _ -> {})
+                        .checkPublishedWheels(wheels, mayBuild),
                 skippedChecks,
                 change -> reportChange(change, progress, changes),
                 commonOptions.quiet,

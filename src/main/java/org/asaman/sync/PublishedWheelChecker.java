@@ -1,0 +1,21 @@
+package org.asaman.sync;
+
+import java.util.List;
+/// Compares the published wheels that a sync has downloaded with their sdists, as `asaman verify
+/// wheels` does. The command line supplies it.
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.proof.input.WheelsFromAsamanSync;
+import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.proof.result.policy.VerificationPolicy;
+
+public interface PublishedWheelChecker {
+  /// Returns a result for each published wheel.
+  ///
+  /// @param mayBuild whether a wheel that fails is rebuilt, which may explain the difference
+  List<WheelVerificationResult> check(
+      WheelsFromAsamanSync wheels,
+      ProjectConfig config,
+      VerificationPolicy policy,
+      boolean mayBuild)
+      throws InterruptedException;
+}
