@@ -323,7 +323,7 @@
         <configuration>
           <sourceDirectory>${project.basedir}/src/main/jte</sourceDirectory>
           <contentType>Html</contentType>
-          <packageName>org.asaman.apps.serve</packageName>
+          <packageName>org.asaman.server</packageName>
         </configuration>
         <executions>
           <execution>
@@ -448,7 +448,7 @@
                   <target>
                     <touch>
                       <fileset dir="src/main/jte" />
-                      <mapper type="glob" from="*.jte" to="${project.build.directory}/generated-sources/jte/org/asaman/apps/serve/Jte*Generated.java" />
+                      <mapper type="glob" from="*.jte" to="${project.build.directory}/generated-sources/jte/org/asaman/server/Jte*Generated.java" />
                     </touch>
                   </target>
                 </configuration>

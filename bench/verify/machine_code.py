@@ -50,7 +50,7 @@ def main() -> None:
         link = ["gcc", "-shared", *(f"{file_number}.o" for file_number in range(C_FILE_COUNT))]
         build_seconds += measure_cpu_time_and_peak_memory_of_command([*link, "-Wl,--emit-relocs", "-o", "rebuilt.so"], folder)[0]
         measure_cpu_time_and_peak_memory_of_command([*link, "-s", "-Wl,-z,ibtplt", "-o", "published.so"], folder)
-        main_class = "org.asaman.proof.compare.machinecode.ElfEquivalenceBenchmarkMain"
+        main_class = "org.asaman.machinecode.ElfEquivalenceBenchmarkMain"
         proof_seconds, proof_memory = measure_cpu_time_and_peak_memory_of_command([*java, main_class, "published.so", "rebuilt.so"], folder)
         size = Path(folder, "published.so").stat().st_size / 10**6
     print(f"{size:.1f} MB: build {build_seconds:.1f} s, proof {proof_seconds:.1f} s ({proof_seconds / build_seconds:.0%}) in {proof_memory} MB")

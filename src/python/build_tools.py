@@ -23,7 +23,7 @@ from asaman.messages import Hint
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 # This Java program lists the classes that belong in the class data sharing (CDS) archive. That archive makes the JVM start faster.
-CLASS_LIST = "org.asaman.apps.cli.ClassDataSharingListGenerator"
+CLASS_LIST = "org.asaman.cli.ClassDataSharingListGenerator"
 QUIET_MAVEN_OPTIONS = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
 SERVER_LIBRARY_PREFIXES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
 PIP_FAILURE_HINT = Hint("check your network connection and pip's index settings")

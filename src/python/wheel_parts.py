@@ -99,7 +99,7 @@ def javac(java_home: str, classes: Path, *arguments: object) -> None:
 def copy_resources(checkout: Path, classes: Path, version: str) -> None:
     """Copies asaman's Java resources into the directory `classes`, and writes the version into version.properties."""
     shutil.copytree(checkout / "src/main/resources", classes)
-    (classes / "org/asaman/apps/cli/terminal/version.properties").write_bytes(f"version={version}\n".encode())
+    (classes / "org/asaman/cli/terminal/version.properties").write_bytes(f"version={version}\n".encode())
 
 
 def compile_program(java_home: str, checkout: Path, java_inputs: Path, classes: Path, libraries: list[Path]) -> None:

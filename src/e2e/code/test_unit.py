@@ -70,4 +70,4 @@ def test_java_package_to_test_mapping_has_no_stale_entries():
 @pytest.mark.fast
 def test_java_test_selection_includes_tests_that_cover_a_changed_file():
     packages = java_tests.find_packages(["src/main/java/org/asaman/sync/verify/ProjectVerifier.java", "README.md"])
-    assert "org/asaman/apps/cli/VerifyWheelsPropertyTest" in java_tests.list_test_classes_for_packages(packages)
+    assert "org/asaman/cli/VerifyWheelsPropertyTest" in java_tests.list_test_classes_for_packages(packages)

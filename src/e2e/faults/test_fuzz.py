@@ -42,7 +42,7 @@ def compiled_fuzz_targets(workspace):
     classpath = f"jazzer/*:classes:src/test/resources:{program.folder}/asaman.jar:{workspace.read('libraries')}"
     fuzz_dir = workspace.at(CLASSPATH=classpath, PATH=f"{program.jdk}/bin:{workspace.env['PATH']}")
     fuzz_dir.run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d classes -sourcepath src/test/java"
-              " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,proof/compare/diff/ElfFuzzSeedGenerator}.java")
+              " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,check/compare/diff/ElfFuzzSeedGenerator}.java")
     # Some fuzz targets compare asaman's parser with a Python library. Install those libraries now, outside the fuzzer's time limit.
     pins = re.findall(r'"(\w+==[\d.]+)"', fuzz_dir.read("src/test/java/org/asaman/fuzz/PythonReferenceParserClient.java"))
     fuzz_dir.run(["uv", "pip", "install", "--python", "python3", "--target", "target/oracle/fuzz", *pins])
@@ -61,7 +61,7 @@ def test_parser_does_not_crash_on_fuzzed_input(compiled_fuzz_targets, fuzzing_se
     """If a Python library parses the same format, the fuzzer also compares that library's result with asaman's for each input."""
     inputs, regressions, crashes = fuzzing_seed_corpus.at(parser), project.at(CHECKOUT / "src/test/fuzz" / parser), project.at("crashes")
     if parser == "ELF":
-        compiled_fuzz_targets.run(["java", "org.asaman.proof.compare.diff.ElfFuzzSeedGenerator", project / "seeds", inputs])
+        compiled_fuzz_targets.run(["java", "org.asaman.check.compare.diff.ElfFuzzSeedGenerator", project / "seeds", inputs])
     options = [f"-max_total_time={300 if pytestconfig.option.long else 5}", f"--reproducer_path={project}", f"-artifact_prefix={crashes}/"]
     options.append(f"-seed={random.Random(seed()).randrange(1, 2**31)}")
     try:

@@ -22,7 +22,7 @@ sys.path.append(str(CHECKOUT / "src/python"))
 
 from asaman import launcher  # noqa: E402
 
-SERVER_CLASS = "org.asaman.apps.cli.ResidentJvmServer"
+SERVER_CLASS = "org.asaman.cli.ResidentJvmServer"
 # These JVM options give ResidentJvmServer.java access to JDK internals, so it can set the working directory and PATH per command.
 OPENED_PACKAGES = [f"--add-opens=java.base/{package}=ALL-UNNAMED" for package in ("java.io", "java.lang", "sun.nio.fs")]
 # The launcher's small heap, and the full garbage collections that asaman asks for, suit a JVM that runs only one command.

@@ -12,7 +12,7 @@ from installation.installations import command_prefix_hiding_java
 
 pytestmark = pytest.mark.empty_cache
 HEAVY = {"checkout_after_first_run"}
-MAIN_JAVA = "src/main/java/org/asaman/apps/cli/Main.java"
+MAIN_JAVA = "src/main/java/org/asaman/cli/Main.java"
 
 
 @pytest.fixture(scope="module")
@@ -147,7 +147,7 @@ def test_launcher_reports_corrupted_jar_as_single_error(project):
 def test_launcher_recompiles_asaman_after_java_source_changes(project):
     # Replace asaman's sources with a single class, which compiles much faster.
     copy_checkout(project, built=True).run("rm -r src/main/{java,jte,proto}/*")
-    source = 'package org.asaman.apps.cli; class Main { void main() { IO.println("the changed program"); } }\n'
+    source = 'package org.asaman.cli; class Main { void main() { IO.println("the changed program"); } }\n'
     project.write({MAIN_JAVA: source, "src/main/proto/empty.proto": 'syntax = "proto3";\n'})
     project.run("./asaman --help > out", "building the program")
     assert project.read("out") == "the changed program\n"

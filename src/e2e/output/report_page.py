@@ -7,7 +7,7 @@ import re
 from harness import CHECKOUT
 
 RESOURCES = CHECKOUT / "src/main/resources/org/asaman"
-STYLES = ("proof/evidence/base.css", "apps/report/page.css")
+STYLES = ("evidence/base.css", "report/page.css")
 SCRIPTS = ("words.js", "elements.js", "stress.js", "verify.js", "page.js")
 
 
@@ -26,7 +26,7 @@ def json_escape(character: re.Match[str]) -> str:
 def render(report: str) -> str:
     """Return the page that `--html` writes for the text of a JSON report."""
     style = "".join(map(resource, STYLES))
-    rules = resource("apps/report/rules.json")
-    script = f'"use strict";\nconst RULES = {rules};\n' + "\n".join(resource(f"apps/report/{name}") for name in SCRIPTS)
+    rules = resource("report/rules.json")
+    script = f'"use strict";\nconst RULES = {rules};\n' + "\n".join(resource(f"report/{name}") for name in SCRIPTS)
     data = re.sub(r"[^\x00-~]|[<>&]", json_escape, report)
-    return resource("apps/report/page.html") % (policy_hash(style), policy_hash(script), "none", style, data, script)
+    return resource("report/page.html") % (policy_hash(style), policy_hash(script), "none", style, data, script)

@@ -84,7 +84,7 @@ def database_has_outdated_verification_result(file):
 
     The oldest databases do not store the rules' version, and count as outdated.
     """
-    current = re.search(r"int RULES_VERSION = (\d+);", (CHECKOUT / "src/main/java/org/asaman/proof/result/FindingType.java").read_text())[1]
+    current = re.search(r"int RULES_VERSION = (\d+);", (CHECKOUT / "src/main/java/org/asaman/gate/facts/FindingType.java").read_text())[1]
     with contextlib.closing(sqlite3.connect(file)) as database:
         database.row_factory = sqlite3.Row
         return dict(database.execute("select * from wheel").fetchone()).get("rules", 0) < int(current)

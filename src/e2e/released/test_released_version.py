@@ -15,9 +15,9 @@ OTHER_VERSION = "0.9.9"
 def other_version(project):
     """Returns the command that starts this program as OTHER_VERSION, with a version.properties that hides the one in the jar."""
     program = find_built_program()
-    resources = project.at("../resources").write({"org/asaman/apps/cli/terminal/version.properties": f"version={OTHER_VERSION}\n"})
+    resources = project.at("../resources").write({"org/asaman/cli/terminal/version.properties": f"version={OTHER_VERSION}\n"})
     options = ["-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", f"-Dasaman.uv={program.uv}", f"-Dasaman.python={sys.executable}"]
-    return [f"{program.jdk}/bin/java", *options, "-cp", f"{resources}:{program.class_path}", "org.asaman.apps.cli.Main"]
+    return [f"{program.jdk}/bin/java", *options, "-cp", f"{resources}:{program.class_path}", "org.asaman.cli.Main"]
 
 
 def read_synced_files(project):

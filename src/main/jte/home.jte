@@ -1,4 +1,4 @@
-@import org.asaman.apps.serve.ServerHomePageModel
+@import org.asaman.server.ServerHomePageModel
 @param ServerHomePageModel page
 @param ServerHomePageModel newer
 

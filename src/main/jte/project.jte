@@ -1,4 +1,4 @@
-@import org.asaman.apps.serve.ProjectVerificationStatus
+@import org.asaman.server.ProjectVerificationStatus
 @param ProjectVerificationStatus page
 
 @template.layout(title = page.name(), place = "project", content = @`

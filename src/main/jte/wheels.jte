@@ -1,5 +1,5 @@
 @import java.util.List
-@import org.asaman.apps.serve.StoredWheelVerification
+@import org.asaman.server.StoredWheelVerification
 @param List<StoredWheelVerification> wheels
 @param boolean withNames = true
 

@@ -11,7 +11,7 @@ from asaman import java
 from asaman.messages import Hint, Message
 
 MODULE = "org.asaman"  # In a wheel that bundles Java, this Java module contains asaman and its libraries.
-MAIN_CLASS = "org.asaman.apps.cli.Main"
+MAIN_CLASS = "org.asaman.cli.Main"
 PACKAGE_DIRECTORY = os.path.dirname(os.path.abspath(__file__))
 STARTUP_ERROR_EXIT_CODE = 2
 NO_JAVA_MESSAGE = f"found no Java {java.OLDEST} or later, which asaman needs to run"

@@ -4,7 +4,6 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWhere;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,30 +33,31 @@ import java.util.zip.DeflaterInputStream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
-import org.asaman.apps.cli.Main;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.build.lock.file.BuildLockFile;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.plan.ParsedProjectFileCache;
+import org.asaman.build.service.WheelBuildService;
+import org.asaman.build.toolchain.TargetSystem;
+import org.asaman.check.result.WheelVerificationResult;
+import org.asaman.cli.Main;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.project.DirectoryLister;
-import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelVerificationResult;
-import org.asaman.proof.result.gate.Gate;
-import org.asaman.proof.result.gate.Verdict;
-import org.asaman.proof.result.gate.Waiver;
+import org.asaman.gate.Gate;
+import org.asaman.gate.Verdict;
+import org.asaman.gate.Waiver;
+import org.asaman.gate.facts.WheelMatchLevel;
+import org.asaman.host.cache.DiskCacheStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Checks the compiled classes against the layers and folders in ARCHITECTURE.md and the coding
-/// rules in contributing/conventions.md.
+/// Checks the compiled classes against the folders in ARCHITECTURE.md and the coding rules in
+/// contributing/conventions.md.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
   private static final String ROOT_PACKAGE = "org.asaman";
@@ -65,7 +66,7 @@ class ArchitectureTest {
       Pattern.compile("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]");
 
   /// The ArchUnit patterns for the Java packages that run builds.
-  private static final String[] EXECUTION_PACKAGES = {"..engine.build..", "..engine.pinning"};
+  private static final String[] EXECUTION_PACKAGES = {"..build.steps..", "..build.pinning"};
 
   /// All production classes of asaman, excluding generated protocol classes. They fill much of the
   /// heap, so a static field would slow down each garbage collection in later tests.
@@ -75,43 +76,59 @@ class ArchitectureTest {
           .importUrl(Main.class.getProtectionDomain().getCodeSource().getLocation());
 
   @Test
-  void assignsEveryClassToOneOfFiveLayers() {
+  void forbidsDependenciesThatTheTableOfFoldersLacks() throws IOException {
+    Map<String, Set<String>> allowed = readAllowedFolders();
     assertThat(productionClasses.size()).isGreaterThan(350);
     assertThat(
             productionClasses.stream()
-                .map(ArchitectureTest::getLayerName)
-                .collect(Collectors.toSet()))
-        .containsExactlyInAnyOrder("formats", "engine", "proof", "sync", "apps");
+                .map(javaClass -> getFolderName(javaClass.getPackageName()))
+                .distinct())
+        .containsExactlyInAnyOrderElementsOf(allowed.keySet());
+    for (JavaClass origin : productionClasses) {
+      Set<String> folders = allowed.get(getFolderName(origin.getPackageName()));
+      assertThat(origin.getDirectDependenciesFromSelf())
+          .filteredOn(use -> use.getTargetClass().getPackageName().startsWith(ROOT_PACKAGE))
+          .allMatch(use -> folders.contains(getFolderName(use.getTargetClass().getPackageName())));
+    }
+    // The compiler copies constants into the class that uses them, so check the imports too.
+    for (String folder : allowed.keySet()) {
+      assertThat(readImportedPackages(SOURCE_ROOT.resolve(folder)))
+          .as("the imports of %s", folder)
+          .filteredOn(name -> name.startsWith(ROOT_PACKAGE))
+          .allMatch(name -> allowed.get(folder).contains(getFolderName(name)));
+    }
   }
 
   @Test
-  void forbidsDependenciesOnHigherLayers() {
-    layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .layer("formats")
-        .definedBy(ROOT_PACKAGE + ".formats..")
-        .layer("engine")
-        .definedBy(ROOT_PACKAGE + ".engine..")
-        .layer("proof")
-        .definedBy(ROOT_PACKAGE + ".proof..")
-        .layer("sync")
-        .definedBy(ROOT_PACKAGE + ".sync..")
-        .layer("apps")
-        .definedBy(ROOT_PACKAGE + ".apps..")
-        .whereLayer("apps")
-        .mayNotBeAccessedByAnyLayer()
-        .whereLayer("sync")
-        .mayOnlyBeAccessedByLayers("apps")
-        .whereLayer("proof")
-        .mayOnlyBeAccessedByLayers("sync", "apps")
-        .whereLayer("engine")
-        .mayOnlyBeAccessedByLayers("proof", "sync", "apps")
+  void keepsOptionalFeaturesRemovableAndChecksFreeOfBuilders() throws IOException {
+    Map<String, Set<String>> allowed = readAllowedFolders();
+    for (String leaf :
+        List.of("server", "cluster", "machinecode", "evidence", "stress", "generate")) {
+      assertThat(allowed.keySet())
+          .filteredOn(folder -> !folder.equals(leaf) && allowed.get(folder).contains(leaf))
+          .isSubsetOf(leaf.equals("evidence") ? Set.of("cli", "server") : Set.of("cli"));
+    }
+    assertThat(allowed.get("check")).doesNotContain("build");
+    assertThat(allowed.get("gate")).containsOnly("gate", "formats");
+  }
+
+  @Test
+  void forbidsInputAndOutputInTheGate() {
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT_PACKAGE + ".gate..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("java.io..", "..formats.project", "..formats.snapshot")
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(Files.class)
         .check(productionClasses);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"formats", "engine", "proof", "sync", "apps"})
-  void forbidsDependenciesOnHigherFolders(String layer) throws IOException {
+  @ValueSource(strings = {"formats", "host", "build", "check", "rebuild", "sync"})
+  void forbidsDependenciesOnHigherSubfolders(String layer) throws IOException {
     List<String> foldersFromTop = readFolderOrder(layer);
     Path layerDirectory = SOURCE_ROOT.resolve(layer);
     assertThat(DirectoryLister.glob(layerDirectory, "*"))
@@ -130,7 +147,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(higherPackages.toArray(String[]::new))
-          .because("a folder may use only the folders below it in ARCHITECTURE.md")
+          .because("a folder may use only the folders after it in ARCHITECTURE.md")
           .check(productionClasses);
       // The compiler copies constants into the class that uses them, so check the imports too.
       assertThat(readImportedPackages(layerDirectory.resolve(folder)))
@@ -167,7 +184,7 @@ class ArchitectureTest {
         .that()
         .resideInAnyPackage(EXECUTION_PACKAGES)
         .or()
-        .resideInAPackage("..engine.service")
+        .resideInAPackage("..build.service")
         // This class runs no build. It changes the request, from which the planner chooses again.
         .and()
         .doNotHaveSimpleName("HermeticReleaseCheck")
@@ -238,7 +255,7 @@ class ArchitectureTest {
   void allowsOnlyBuildServiceToUseComponentFactory() {
     assertThat(
             productionClasses
-                .get(ROOT_PACKAGE + ".engine.service.BuildComponentFactory")
+                .get(ROOT_PACKAGE + ".build.service.BuildComponentFactory")
                 .getDirectDependenciesToSelf())
         .allMatch(dependency ->
             dependency
@@ -302,7 +319,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideOutsideOfPackage(
-            ROOT_PACKAGE + ".apps.serve") // HTTP responses need not be reproducible.
+            ROOT_PACKAGE + ".server") // HTTP responses need not be reproducible.
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(
@@ -322,7 +339,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\..*|serve\\.(VerificationWorkerPool|UnverifiedWheelAndSdistFinder)|service\\.WheelVerificationService|policy\\..*)")
+            ".*\\.(cli\\..*|server\\.(VerificationWorkerPool|UnverifiedWheelAndSdistFinder)|service\\.WheelVerificationService|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
@@ -333,7 +350,7 @@ class ArchitectureTest {
   void keepsPassOrFailLogicOutOfUserInterfaceCode() {
     noClasses()
         .that()
-        .resideInAPackage(ROOT_PACKAGE + ".apps..")
+        .resideInAnyPackage("..asaman.cli..", "..asaman.server", "..asaman.report")
         .should()
         .callMethod(WheelMatchLevel.class, "compareTo", Enum.class)
         .orShould()
@@ -351,14 +368,13 @@ class ArchitectureTest {
   }
 
   @Test
-  void keepsResultClassesIndependentOfBuildEngine() {
+  void keepsResultClassesIndependentOfTheMachine() {
     noClasses()
         .that()
-        .resideInAnyPackage("..proof.result", "..proof.result.gate", "..proof.result.policy")
+        .resideInAnyPackage("..check.result", "..check.result.policy")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(
-            "..engine..", "..proof.compare.diff", "..proof.check..", "..proof.service..")
+        .resideInAnyPackage("..asaman.host..")
         .check(productionClasses);
   }
 
@@ -366,11 +382,11 @@ class ArchitectureTest {
   void keepsWheelComparisonIndependentOfBuildBackends() {
     noClasses()
         .that()
-        .resideInAPackage("..proof.compare.equivalence")
+        .resideInAPackage("..check.compare.equivalence")
         .should()
         .dependOnClassesThat()
         .resideOutsideOfPackages(
-            "java..", "..formats..", "..proof.compare.filetree", "..proof.compare.equivalence")
+            "java..", "..formats..", "..check.compare.filetree", "..check.compare.equivalence")
         .check(productionClasses);
   }
 
@@ -414,7 +430,7 @@ class ArchitectureTest {
         .haveNameMatching(".*\\.report\\.Verification(ReportText|Markdown|Sarif).*")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("..proof.result.policy")
+        .resideInAPackage("..check.result.policy")
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(WheelVerificationResult.class)
@@ -432,19 +448,34 @@ class ArchitectureTest {
             classesByName.values().stream()
                 .filter(classesWithSameName -> classesWithSameName.size() > 1)
                 .flatMap(List::stream))
-        .noneMatch(javaClass -> javaClass.getPackageName().matches(".*\\.(proof|apps)\\..*"));
+        .noneMatch(javaClass ->
+            javaClass
+                .getPackageName()
+                .matches(ROOT_PACKAGE + "\\.(?!formats|host|build|sync|cluster|generate).*"));
   }
 
   @Test
   void confinesServerLibrariesToServePackage() {
     noClasses()
         .that()
-        .resideOutsideOfPackage(ROOT_PACKAGE + ".apps.serve..")
+        .resideOutsideOfPackage(ROOT_PACKAGE + ".server..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
             "io.helidon..", "org.jdbi..", "org.flywaydb..", "com.zaxxer..", "gg.jte..")
         .because("the launcher loads them for asaman serve alone")
+        .check(productionClasses);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cluster, io.grpc..", "cluster, io.netty..", "machinecode, com.github.icedland.."})
+  void confinesHeavyLibrariesToTheirFeature(String folder, String library) {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT_PACKAGE + "." + folder + "..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(library)
         .check(productionClasses);
   }
 
@@ -458,15 +489,35 @@ class ArchitectureTest {
         .check(productionClasses);
   }
 
-  /// Returns the folders in a layer's table in ARCHITECTURE.md, from the top to the bottom.
-  private static List<String> readFolderOrder(String layer) throws IOException {
+  /// Returns the subfolders of a folder, in the order of its list in ARCHITECTURE.md.
+  private static List<String> readFolderOrder(String folder) throws IOException {
+    String prefix = "- `" + folder + "`: ";
     return Files.readAllLines(Path.of("ARCHITECTURE.md")).stream()
-        .dropWhile(line -> !line.equals("### `" + layer + "`"))
-        .skip(1)
-        .takeWhile(line -> !line.startsWith("#"))
-        .filter(line -> line.startsWith("| `"))
-        .map(line -> line.split("`")[1])
+        .filter(line -> line.startsWith(prefix))
+        .flatMap(line -> Stream.of(line.substring(prefix.length()).split(", ")))
         .toList();
+  }
+
+  /// Returns for each folder in the table of ARCHITECTURE.md all that it may use, and itself.
+  private static Map<String, Set<String>> readAllowedFolders() throws IOException {
+    List<String> rows =
+        Files.readAllLines(Path.of("ARCHITECTURE.md")).stream()
+            .dropWhile(line -> !line.equals("## The folders"))
+            .skip(1)
+            .takeWhile(line -> !line.startsWith("#"))
+            .filter(line -> line.startsWith("| `"))
+            .toList();
+    Map<String, Set<String>> allowed = new HashMap<>();
+    for (String row : rows.reversed()) {
+      String folder = row.split("`")[1];
+      Set<String> folders = new TreeSet<>(Set.of(folder));
+      Pattern.compile("\\w+")
+          .matcher(row.split("\\|")[3])
+          .results()
+          .forEach(name -> folders.addAll(allowed.get(name.group())));
+      allowed.put(folder, folders);
+    }
+    return allowed;
   }
 
   private static Set<String> readImportedPackages(Path folder) throws IOException {
@@ -482,11 +533,8 @@ class ArchitectureTest {
     return packages;
   }
 
-  private static String getLayerName(JavaClass javaClass) {
-    return javaClass
-        .getPackageName()
-        .substring(ROOT_PACKAGE.length() + 1)
-        .replaceFirst("\\..*", "");
+  private static String getFolderName(String packageName) {
+    return packageName.split("\\.")[2];
   }
 
   private static boolean accessesStdinExitOrGetenv(JavaAccess<?> access) {

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.GitRepositoryCheckResult;
-import org.asaman.proof.result.VerificationResultCause;
+import org.asaman.gate.facts.FindingType;
+import org.asaman.gate.facts.GitRepositoryCheckResult;
+import org.asaman.gate.facts.VerificationResultCause;
 import org.junit.jupiter.api.Test;
 
 /// Checks that `docs/rules.md` covers every finding type and failure cause that the code defines.

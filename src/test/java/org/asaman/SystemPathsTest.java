@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.asaman.apps.cli.Main;
+import org.asaman.cli.Main;
 import org.junit.jupiter.api.Test;
 
 /// Checks that portable code does not hard-code Unix paths such as `/usr`, by scanning the string

@@ -1,10 +1,10 @@
 package org.asaman.sync;
 
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
+import org.asaman.host.platform.LinuxTargetPlatform;
 import org.asaman.sync.install.WheelsToInstall;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.PythonFinder;

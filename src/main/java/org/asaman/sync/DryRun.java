@@ -2,12 +2,12 @@ package org.asaman.sync;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.lock.file.BuildLockDiff;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.WheelBuildService;
+import org.asaman.build.lock.file.BuildLockDiff;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.service.WheelBuildService;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
+import org.asaman.host.event.ProgressListener;
 import org.asaman.sync.build.CrateUpgradeStep;
 import org.asaman.sync.build.DryRunNotes;
 import org.asaman.sync.build.FetchStep;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.asaman.engine.platform.LinuxTargetPlatform;
+import org.asaman.host.platform.LinuxTargetPlatform;
 import org.asaman.sync.install.EnvironmentReport;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;

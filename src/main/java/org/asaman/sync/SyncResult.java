@@ -2,8 +2,8 @@ package org.asaman.sync;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.event.ProgressEvent;
-import org.asaman.engine.host.cache.RunInputs;
+import org.asaman.host.cache.RunInputs;
+import org.asaman.host.event.ProgressEvent;
 
 /// The result of a successful `asaman sync`.
 ///

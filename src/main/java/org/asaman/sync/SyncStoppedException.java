@@ -1,9 +1,9 @@
 package org.asaman.sync;
 
 import java.util.Optional;
+import org.asaman.check.result.policy.VerificationPolicy;
+import org.asaman.check.result.policy.VerificationRunResult;
 import org.asaman.formats.problem.Message;
-import org.asaman.proof.result.policy.VerificationPolicy;
-import org.asaman.proof.result.policy.VerificationRunResult;
 
 /// Ends a sync before it installs a wheel, because the gate has not let it pass.
 public final class SyncStoppedException extends RuntimeException {

@@ -9,6 +9,6 @@
 /// After the builds, [GateStep] asks the gate whether the updates and new wheels may be written.
 /// With `--check-all`, [BacklogStep] asks it about the releases that have no result yet.
 ///
-/// [ProjectSbom] (`asaman sbom`), [ProjectBundle] (`asaman bundle`), `verify`, `describe` and
-/// `asamangenerate` read the project with the same reader as a sync.
+/// [ProjectBundle] (`asaman bundle`), `verify` and `describe` read the project with the same reader
+/// as a sync.
 package org.asaman.sync;

@@ -8,9 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
-import org.asaman.engine.execution.remote.ActionResultFuzzTarget;
-import org.asaman.engine.index.IndexPageFuzzTarget;
-import org.asaman.engine.lock.file.BuildLockReader;
+import org.asaman.build.lock.file.BuildLockReader;
+import org.asaman.check.buildsystem.ProjectBuildSettingsFuzzTarget;
+import org.asaman.check.compare.diff.ElfSectionReaderFuzzTarget;
+import org.asaman.cluster.ActionResultFuzzTarget;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.archive.ArchiveFuzzTarget;
@@ -25,9 +26,8 @@ import org.asaman.formats.requirements.RequirementsParserFuzzTarget;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelRecordFuzzTarget;
-import org.asaman.proof.buildsystem.ProjectBuildSettingsFuzzTarget;
-import org.asaman.proof.compare.diff.ElfSectionReaderFuzzTarget;
-import org.asaman.proof.compare.machinecode.ElfEquivalenceFuzzTarget;
+import org.asaman.host.index.IndexPageFuzzTarget;
+import org.asaman.machinecode.ElfEquivalenceFuzzTarget;
 
 /// The parsers of untrusted input that the fuzzer tests. Each parser must either parse an input
 /// correctly or reject it with an expected exception.

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.cli.terminal.ExitCode;
 
 /// Runs asaman commands inside the test's JVM and captures their output.
 ///

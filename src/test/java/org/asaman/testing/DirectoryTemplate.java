@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.host.files.RecursiveDeleter;
 
 /// A saved copy of a test directory. Tests copy the template instead of repeating a slow setup. The
 /// template is deleted when the JVM exits.

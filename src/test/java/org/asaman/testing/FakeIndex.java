@@ -33,8 +33,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.SSLContext;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.host.index.settings.IndexUrl;
 
 /// A package index for tests, served over HTTP or HTTPS on the loopback interface. It serves the
 /// JSON and HTML formats of the simple repository API, records requests, and can inject faults.

@@ -51,8 +51,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import org.asaman.engine.execution.remote.RemoteConnectionOptions;
-import org.asaman.engine.execution.remote.RemoteServerUrl;
+import org.asaman.build.execution.remote.RemoteConnectionOptions;
+import org.asaman.build.execution.remote.RemoteServerUrl;
 import org.asaman.formats.digest.Digest;
 
 /// A fake remote build server that speaks Bazel's Remote Execution API on the loopback interface.

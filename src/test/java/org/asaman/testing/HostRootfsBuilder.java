@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.host.process.ChildProcess;
 
 /// Builds a minimal root file system from this machine's files. It contains a shell, basic programs
 /// for asaman's build sandbox, and optionally Python with pip.

@@ -8,14 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
-import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.FileDependentResultCache;
-import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.process.ProgramRunner;
-import org.asaman.engine.plan.PythonDiscoveryTestHelper;
-import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.build.buildenv.resolver.DefaultIndexUrlSupplier;
+import org.asaman.build.execution.sandbox.SystemToolchain;
+import org.asaman.build.plan.PythonDiscoveryTestHelper;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.cache.FileDependentResultCache;
+import org.asaman.host.files.RecursiveDeleter;
+import org.asaman.host.process.ProgramRunner;
+import org.asaman.host.python.PythonInterpreter;
 
 /// Gives each test a cache that already describes this machine: its Python interpreters, its
 /// compilers and uv. Probing those in every test would take about a third of the tests' run time.

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
-import org.asaman.engine.host.cache.FileDependentResultCache;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.index.PipConfiguration;
+import org.asaman.build.buildenv.resolver.DefaultIndexUrlSupplier;
+import org.asaman.host.cache.FileDependentResultCache;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.index.IndexConfiguration;
+import org.asaman.host.index.IndexOptionsFixture;
+import org.asaman.host.index.PipConfiguration;
 
 /// Locates the tools and package indexes that tests need, and skips a test if one is missing.
 public final class TestPrerequisites {

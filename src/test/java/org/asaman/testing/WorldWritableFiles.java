@@ -3,7 +3,7 @@ package org.asaman.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.host.files.FilePermissions;
 
 /// Creates files and folders that every user can write to.
 public final class WorldWritableFiles {

@@ -1,14 +1,14 @@
 package org.asaman.sync.build;
 
 import java.util.Optional;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.service.SingleTargetBuildPlan;
+import org.asaman.build.lock.file.BuildLock;
+import org.asaman.build.lock.file.LockedInterpreter;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.request.BuildRequest;
+import org.asaman.build.service.SingleTargetBuildPlan;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.host.python.PythonInterpreter;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;

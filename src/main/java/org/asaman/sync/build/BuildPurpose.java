@@ -1,8 +1,8 @@
 package org.asaman.sync.build;
 
-import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.service.SingleTargetBuildPlan;
+import org.asaman.build.request.BuildRequest;
+import org.asaman.build.service.SingleTargetBuildPlan;
+import org.asaman.host.python.PythonInterpreter;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;

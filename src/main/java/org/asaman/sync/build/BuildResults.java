@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.build.steps.scheduler.PackageBuildOutcome;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.platform.PythonBuildTarget;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 

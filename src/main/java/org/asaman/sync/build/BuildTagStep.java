@@ -1,11 +1,11 @@
 package org.asaman.sync.build;
 
 import java.util.List;
-import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.build.steps.frontend.BuildBackendResponse;
+import org.asaman.build.steps.wheel.CachingWheelCanonicalizer;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.concurrent.ParallelTasks;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;

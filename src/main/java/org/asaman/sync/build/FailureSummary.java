@@ -9,10 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.build.steps.scheduler.PackageBuildOutcome;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.FailedBuildDirectory;
@@ -22,6 +19,9 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.index.SdistFinder;
+import org.asaman.host.platform.PythonBuildTarget;
 import org.asaman.sync.plan.SyncPlan;
 
 /// The error of a failed sync: each failure once, and one suggested command for all.

@@ -3,11 +3,11 @@ package org.asaman.sync.build;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.conda.cross.NativeOrCrossBuildStrategy;
-import org.asaman.engine.index.SdistFinder;
+import org.asaman.build.conda.cross.NativeOrCrossBuildStrategy;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.host.index.SdistFinder;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Corrects a hint that suggests `--only-binary`, if adding that option alone would fail. If the

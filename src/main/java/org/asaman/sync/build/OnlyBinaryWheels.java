@@ -1,7 +1,7 @@
 package org.asaman.sync.build;
 
-import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.proof.input.WheelsFromAsamanSync;
+import org.asaman.host.platform.LinuxTargetPlatform;
+import org.asaman.rebuild.service.WheelsFromAsamanSync;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 

@@ -2,7 +2,7 @@ package org.asaman.sync.build;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.build.steps.frontend.BuildHints;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.VersionSpecifierSet;

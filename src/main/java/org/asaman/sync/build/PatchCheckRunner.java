@@ -1,16 +1,16 @@
 package org.asaman.sync.build;
 
 import java.util.Optional;
-import org.asaman.engine.build.patch.PatchCheck;
-import org.asaman.engine.build.patch.PatchCheckReporter;
-import org.asaman.engine.build.patch.PatchCheckResult;
-import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.event.ProgressEvent;
-import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.WheelBuildService;
-import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.service.WheelBuildService;
+import org.asaman.build.source.fetch.SourcePackage;
+import org.asaman.build.steps.patch.PatchCheck;
+import org.asaman.build.steps.patch.PatchCheckReporter;
+import org.asaman.build.steps.patch.PatchCheckResult;
+import org.asaman.build.steps.wheel.WheelBuilder;
 import org.asaman.formats.requirements.Release;
+import org.asaman.host.concurrent.ValueOrProblem;
+import org.asaman.host.event.ProgressEvent;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;

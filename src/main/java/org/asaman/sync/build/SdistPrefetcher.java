@@ -1,17 +1,17 @@
 package org.asaman.sync.build;
 
 import java.util.Optional;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.index.settings.PackageIndexOptions;
-import org.asaman.engine.source.fetch.SdistFetchRequest;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.build.source.fetch.SdistFetchRequest;
+import org.asaman.build.source.fetch.SourceFetcher;
+import org.asaman.build.source.fetch.SourcePackage;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.index.PackageIndexClient;
+import org.asaman.host.index.settings.PackageIndexOptions;
 import org.asaman.sync.plan.PlannedWheel;
 
 /// Downloads the sdist of a planned wheel into the cache, before its build has a Python. It runs no

@@ -2,9 +2,9 @@ package org.asaman.sync.build;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.WheelBuildService;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.service.WheelBuildService;
+import org.asaman.build.steps.scheduler.PackageBuildOutcome;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;

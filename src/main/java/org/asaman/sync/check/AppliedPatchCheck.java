@@ -1,10 +1,10 @@
 package org.asaman.sync.check;
 
 import java.util.Optional;
-import org.asaman.engine.build.check.WheelCheck;
-import org.asaman.engine.build.patch.PatchCheckReporter;
-import org.asaman.engine.build.patch.PatchCheckReporter.Purpose;
-import org.asaman.engine.build.patch.PatchCheckResult;
+import org.asaman.build.steps.check.WheelCheck;
+import org.asaman.build.steps.patch.PatchCheckReporter;
+import org.asaman.build.steps.patch.PatchCheckReporter.Purpose;
+import org.asaman.build.steps.patch.PatchCheckResult;
 import org.asaman.formats.config.PatchLocking;
 import org.asaman.formats.problem.Problem;
 import org.asaman.sync.build.PatchCheckRunner;

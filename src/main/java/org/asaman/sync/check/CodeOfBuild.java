@@ -14,8 +14,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.build.source.fetch.SourcePackage;
+import org.asaman.check.compare.filetree.FileTree;
+import org.asaman.check.compare.filetree.FileTreeWithRenamedPaths;
+import org.asaman.check.compare.filetree.WheelFileTree;
+import org.asaman.check.rules.AllowGeneratedVersionFileRule;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.FileKind;
@@ -23,10 +26,7 @@ import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
-import org.asaman.proof.check.rules.AllowGeneratedVersionFileRule;
-import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.sync.read.WheelFile;
 
 /// Finds the code in a built wheel that only its build can have put there: a file that the

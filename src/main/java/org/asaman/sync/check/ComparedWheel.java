@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.asaman.check.compare.filetree.FileTreeWithRenamedPaths;
+import org.asaman.check.compare.filetree.WheelFileTree;
+import org.asaman.check.rules.HarmlessDifferenceRuleRegistry;
+import org.asaman.check.rules.PublishedAndExpectedFileTrees;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.rules.HarmlessDifferenceRuleRegistry;
-import org.asaman.proof.check.rules.PublishedAndExpectedFileTrees;
-import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.compare.filetree.WheelFileTree;
-import org.asaman.proof.result.FindingType;
+import org.asaman.gate.facts.FindingType;
 
 /// One of the two wheels in a comparison of a built wheel with the published wheel.
 ///

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.event.ProgressListener;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -17,6 +16,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.TestFiles;
+import org.asaman.host.event.ProgressListener;
 
 /// A built wheel that differs from the published wheel, with hints for the user.
 ///

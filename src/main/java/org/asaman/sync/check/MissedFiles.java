@@ -3,11 +3,11 @@ package org.asaman.sync.check;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.source.patch.AuxiliaryFiles;
 import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.TestFiles;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelContentsComparison;
+import org.asaman.host.sdist.AuxiliaryFiles;
 
 /// Decides which files of the published wheel a user would miss in the built wheel: its modules and
 /// data, apart from tests, documents and optional compiled speed-ups.

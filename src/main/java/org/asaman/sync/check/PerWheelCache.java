@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.host.cache.FileFactCache;
-import org.asaman.engine.service.WheelBuildService;
+import org.asaman.build.service.WheelBuildService;
+import org.asaman.host.cache.FileFactCache;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
 

@@ -11,13 +11,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.check.NewWheel;
-import org.asaman.engine.build.check.NewWheelChecker;
-import org.asaman.engine.build.check.WheelCheck;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.build.request.BuildRequest;
+import org.asaman.build.steps.check.NewWheel;
+import org.asaman.build.steps.check.NewWheelChecker;
+import org.asaman.build.steps.check.WheelCheck;
+import org.asaman.build.steps.wheel.BuiltWheel;
+import org.asaman.check.compare.filetree.FileTreeWithRenamedPaths;
+import org.asaman.check.compare.filetree.WheelFileTree;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
@@ -26,8 +26,8 @@ import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.compare.filetree.FileTreeWithRenamedPaths;
-import org.asaman.proof.compare.filetree.WheelFileTree;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.event.ProgressListener;
 
 /// Compares each built wheel with the published wheel of the same release, and reports every
 /// difference that no rule shows to be harmless. It never rejects a wheel, which is left to

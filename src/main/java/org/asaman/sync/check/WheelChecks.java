@@ -1,21 +1,21 @@
 package org.asaman.sync.check;
 
-import static org.asaman.engine.build.check.NewWheelChecker.BUILT;
-import static org.asaman.engine.build.check.NewWheelChecker.DOWNLOADED;
-import static org.asaman.engine.build.check.NewWheelChecker.INSTALLABLE;
+import static org.asaman.build.steps.check.NewWheelChecker.BUILT;
+import static org.asaman.build.steps.check.NewWheelChecker.DOWNLOADED;
+import static org.asaman.build.steps.check.NewWheelChecker.INSTALLABLE;
 import static org.asaman.sync.build.PlannedWheelChecker.FINAL;
 import static org.asaman.sync.build.PlannedWheelChecker.FIXABLE;
 import static org.asaman.sync.build.PlannedWheelChecker.SHARED;
 
 import java.util.List;
-import org.asaman.engine.build.check.BuildWarningCheck;
-import org.asaman.engine.build.check.BundledSystemLibraryCheck;
-import org.asaman.engine.build.check.ImportCheck;
-import org.asaman.engine.build.check.MissingWheelFilesCheck;
-import org.asaman.engine.build.check.PublishedImportCheck;
-import org.asaman.engine.build.check.WheelCheckStage;
-import org.asaman.engine.build.check.WheelSizeCheck;
-import org.asaman.engine.build.check.YankedReleaseCheck;
+import org.asaman.build.steps.check.BuildWarningCheck;
+import org.asaman.build.steps.check.BundledSystemLibraryCheck;
+import org.asaman.build.steps.check.ImportCheck;
+import org.asaman.build.steps.check.MissingWheelFilesCheck;
+import org.asaman.build.steps.check.PublishedImportCheck;
+import org.asaman.build.steps.check.WheelCheckStage;
+import org.asaman.build.steps.check.WheelSizeCheck;
+import org.asaman.build.steps.check.YankedReleaseCheck;
 import org.asaman.sync.build.BuildPythonCheck;
 
 /// The checks of a wheel, in the order in which they run.

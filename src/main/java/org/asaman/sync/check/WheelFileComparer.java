@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.build.steps.wheel.BuiltWheel;
+import org.asaman.check.compare.filetree.FileContentClassifier;
+import org.asaman.check.rules.AllowGeneratedVersionFileRule;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.FileKind;
@@ -28,9 +29,8 @@ import org.asaman.formats.wheel.MachineCode;
 import org.asaman.formats.wheel.TestFiles;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelPath;
-import org.asaman.proof.check.rules.AllowGeneratedVersionFileRule;
-import org.asaman.proof.compare.filetree.FileContentClassifier;
-import org.asaman.proof.result.FindingType;
+import org.asaman.gate.facts.FindingType;
+import org.asaman.host.concurrent.Lazy;
 
 /// Lists the files that differ between a built wheel and the published wheel, except for
 /// differences that a rule shows to be harmless.

@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.check.rules.RequirementAndEntryPointComparer;
+import org.asaman.check.rules.RequirementAndEntryPointComparer.MetadataMismatch;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.InstalledLayout;
-import org.asaman.proof.check.rules.RequirementAndEntryPointComparer;
-import org.asaman.proof.check.rules.RequirementAndEntryPointComparer.MetadataMismatch;
 
 /// Lists the requirements, extras and entry points that differ between a built wheel and the
 /// published wheel. Ignores their order and formatting, and descriptive fields such as `Summary`.

@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.build.execution.action.MerkleTreeStore;
+import org.asaman.build.source.fetch.SourcePackage;
+import org.asaman.check.buildsystem.StaticallyAnalyzedProject;
+import org.asaman.check.compare.filetree.FileTree;
+import org.asaman.check.compare.filetree.SdistFileTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.InstalledLayout;
-import org.asaman.proof.buildsystem.StaticallyAnalyzedProject;
-import org.asaman.proof.compare.filetree.FileTree;
-import org.asaman.proof.compare.filetree.SdistFileTree;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.concurrent.Lazy;
 import org.jspecify.annotations.Nullable;
 
 /// The source files of a built wheel, used to tell whether a difference from the published wheel

@@ -1,5 +1,5 @@
-/// Describes how existing wheels were built, for commands such as `asaman affected`.
+/// Says what a sync has to do, for `asaman status`.
 ///
-/// Start at [BuildInventory], or at [ProjectStatus] for `asaman status`. [PendingWorkFinder] lists
-/// every reason for which that command exits with 1.
+/// Start at [ProjectStatus]. [PendingWorkFinder] lists every reason for which that command exits
+/// with 1.
 package org.asaman.sync.describe;

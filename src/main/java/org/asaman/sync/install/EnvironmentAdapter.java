@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.build.toolchain.SharedBuildResources;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
+import org.asaman.host.process.ChildProcess;
 import org.asaman.sync.read.SyncRequest;
 
 /// Describes how a package manager finds, creates and fills a project's virtual environment.

@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.files.AtomicFile;
-import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.check.input.venv.VirtualEnvironment;
+import org.asaman.check.venv.VenvDifferences;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.venv.VenvDifferences;
-import org.asaman.proof.input.venv.VirtualEnvironment;
-import org.asaman.proof.result.VerificationFinding;
+import org.asaman.gate.facts.VerificationFinding;
+import org.asaman.host.files.AtomicFile;
+import org.asaman.host.files.RecursiveDeleter;
 
 /// Removes the files that an interrupted install left in an environment.
 record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manifest) {

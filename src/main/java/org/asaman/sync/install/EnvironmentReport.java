@@ -2,7 +2,7 @@ package org.asaman.sync.install;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.proof.check.venv.OverwrittenFile;
+import org.asaman.check.venv.OverwrittenFile;
 
 /// Lists what an environment lacks, and the packages and files in it that asaman could not verify.
 ///

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.build.plan.BuildPlanner;
 import org.asaman.formats.problem.Message;
 import org.asaman.sync.plan.SyncPlan;
 

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.check.input.venv.LockedProjectDependencies;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
@@ -29,8 +29,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.input.venv.LockedProjectDependencies;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.event.ProgressListener;
 import org.asaman.sync.read.SyncRequest;
 
 /// Compares the installed packages with what they and this sync require: which to remove, which to

@@ -4,9 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.check.input.venv.GuardFiles;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.proof.input.venv.GuardFiles;
 
 /// Names asaman in the `INSTALLER` file of a package whose files match the project's wheel. Any
 /// other installer replaces that file, which is how the guard notices it.

@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.proof.result.FindingType;
-import org.asaman.proof.result.VerificationFinding;
+import org.asaman.gate.facts.FindingType;
+import org.asaman.gate.facts.VerificationFinding;
+import org.asaman.host.files.AtomicFile;
 
 /// The editable installs that `setup.py develop` made in an environment. They have no `RECORD`.
 record LegacyEditables(Path site, List<EggLink> links) {

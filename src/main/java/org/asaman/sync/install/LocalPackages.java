@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.Hint;
@@ -17,7 +18,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.input.venv.VirtualEnvironment;
 import org.asaman.sync.read.OwnProjects;
 import org.asaman.sync.read.SyncRequest;
 

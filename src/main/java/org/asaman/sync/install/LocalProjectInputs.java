@@ -7,14 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.host.cache.RunInputs;
+import org.asaman.check.input.venv.InstalledUserProject;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.input.venv.InstalledUserProject;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.cache.RunInputs;
 import org.asaman.sync.read.ProjectGit;
 
 /// Tracks the files, environment variables and git state that the build of a local project depends

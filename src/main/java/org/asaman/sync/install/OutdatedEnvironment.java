@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.check.input.venv.GuardFiles;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -23,8 +24,7 @@ import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.input.venv.GuardFiles;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.files.RecursiveDeleter;
 
 /// A virtual environment whose Python the project no longer uses.
 ///

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.build.plan.PackageIndexClients;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.process.ChildProcess;
 import org.asaman.sync.read.SyncRequest;
 
 /// Installs the user's own projects as uv or Poetry would, without a sandbox. uv gets no index, so

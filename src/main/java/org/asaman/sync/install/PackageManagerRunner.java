@@ -8,18 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.LastRunCache;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.build.toolchain.SharedBuildResources;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.cache.LastRunCache;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
+import org.asaman.host.process.ChildProcess;
+import org.asaman.host.process.ExecutableSearchPath;
 import org.asaman.sync.read.SyncRequest;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
+import org.asaman.host.process.ChildProcess;
 
 /// The virtual environment of a PDM project.
 final class PdmEnvironmentAdapter implements EnvironmentAdapter {

@@ -2,8 +2,8 @@ package org.asaman.sync.install;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.build.toolchain.SharedBuildResources;
+import org.asaman.host.process.ChildProcess;
 import org.asaman.sync.read.SyncRequest;
 
 /// The virtual environment of a pip project. pip does not manage environments, so asaman never runs

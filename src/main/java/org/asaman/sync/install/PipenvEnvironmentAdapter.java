@@ -3,12 +3,12 @@ package org.asaman.sync.install;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PipenvManifest;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
+import org.asaman.host.process.ChildProcess;
+import org.asaman.host.process.OperatingSystem;
 
 /// The virtual environment of a Pipenv project.
 final class PipenvEnvironmentAdapter implements EnvironmentAdapter {

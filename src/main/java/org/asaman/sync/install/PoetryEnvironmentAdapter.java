@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
+import org.asaman.host.process.ChildProcess;
 
 /// The virtual environment of a Poetry project.
 final class PoetryEnvironmentAdapter implements EnvironmentAdapter {

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.toml.TomlValueFormatter;
+import org.asaman.host.process.OperatingSystem;
+import org.asaman.host.python.PythonInterpreter;
 
 /// A shell script that uv runs instead of the environment's Python. uv starts Python to query its
 /// paths, which would run the `.pth` files of every installed wheel. The script reports the same

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.check.input.venv.InstalledDistInfo;
+import org.asaman.check.input.venv.VirtualEnvironment;
+import org.asaman.check.result.UpdateCheckResult;
+import org.asaman.check.result.policy.VerificationRunResult;
+import org.asaman.check.result.policy.WheelVerificationVerdict;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.input.venv.InstalledDistInfo;
-import org.asaman.proof.input.venv.VirtualEnvironment;
-import org.asaman.proof.result.UpdateCheckResult;
-import org.asaman.proof.result.policy.VerificationRunResult;
-import org.asaman.proof.result.policy.WheelVerificationVerdict;
 
 /// Keeps the releases that the gate has stopped from running in an existing environment. Another
 /// installer may have put them there already, as `uv add` does.

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.files.UnixFileStat;
-import org.asaman.engine.index.settings.ConfiguredPackageIndex;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.GitHeadReader;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.files.UnixFileStat;
+import org.asaman.host.index.settings.ConfiguredPackageIndex;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
 
 /// The inputs that uv checks to decide whether to rebuild a local project: the `cache-keys` of its
 /// `pyproject.toml`, or uv's defaults.

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.WheelPath;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.project.InterpreterFilteredRequirements;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.WheelFile;
 

@@ -8,13 +8,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.ComputeOnceMap;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.check.venv.WheelFileHashes;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.venv.WheelFileHashes;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.concurrent.ComputeOnceMap;
+import org.asaman.host.concurrent.ParallelTasks;
+import org.asaman.host.project.WheelWithBuildRecord;
 import org.asaman.sync.read.WheelFile;
 
 /// Hashes the files in each wheel once for a machine, and begins while other wheels still download.

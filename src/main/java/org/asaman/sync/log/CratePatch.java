@@ -3,7 +3,7 @@ package org.asaman.sync.log;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.source.crates.CrateUpdate;
+import org.asaman.build.source.crates.CrateUpdate;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.requirements.Release;

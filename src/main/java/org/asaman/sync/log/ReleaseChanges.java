@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.asaman.check.input.ProjectDifference;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.input.ProjectDifference;
 
 /// The difference between two sets of releases. An update such as `six 1.16` to `six 1.17` is
 /// stored as a pair in `replaced`.

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.build.lock.file.BuildLockDiff;
+import org.asaman.check.result.policy.VerificationRunResult;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
-import org.asaman.proof.result.policy.VerificationRunResult;
 
 /// A change that `asaman sync` made to the project's files or environment.
 public sealed interface SyncChange {

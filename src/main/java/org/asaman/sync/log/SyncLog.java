@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.event.ProgressEvent;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.host.cache.RunInputs;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.host.cache.RunInputs;
+import org.asaman.host.event.ProgressEvent;
+import org.asaman.host.event.ProgressListener;
 
 /// Shows the messages of a sync. It also collects the messages and the files that the sync reads,
 /// so that asaman's Python launcher can print the same output again while those files are

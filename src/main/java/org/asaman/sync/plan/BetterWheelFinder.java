@@ -5,16 +5,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.PinnedWheelValidator;
-import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.plan.PinnedWheelValidator;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.index.DistributionFile;
+import org.asaman.host.index.PackageIndexClient;
+import org.asaman.host.python.PythonInterpreter;
 import org.asaman.sync.read.SyncRequest;
 
 /// Finds the `only-binary` packages whose requirement allows a better published wheel than the

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.event.ProgressEvent;
-import org.asaman.engine.plan.OutputAsInputGuard;
+import org.asaman.build.plan.OutputAsInputGuard;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.host.event.ProgressEvent;
 
 /// Finds unexpected files in the wheel folder.
 ///

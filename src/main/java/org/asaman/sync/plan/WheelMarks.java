@@ -1,11 +1,11 @@
 package org.asaman.sync.plan;
 
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.lock.file.OwnProjectPins;
+import org.asaman.build.lock.file.OwnProjectPins;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.sync.read.SyncRequest;
 
 /// What this machine remembers about a project's wheels. Without these marks, a sync repeats the

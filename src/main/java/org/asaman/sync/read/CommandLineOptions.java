@@ -9,15 +9,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.conda.HermeticBuildRules;
-import org.asaman.engine.conda.ToolchainSpec;
-import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.ProjectPythonFinder;
-import org.asaman.engine.plan.PythonPreference;
-import org.asaman.engine.python.RequestedPythonVersion;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.plan.ParsedProjectFileCache;
+import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
@@ -27,7 +22,12 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.input.venv.VirtualEnvironment;
+import org.asaman.host.pins.BuildLockOptions;
+import org.asaman.host.pins.HermeticBuildRules;
+import org.asaman.host.pins.ToolchainSpec;
+import org.asaman.host.project.ProjectPythonFinder;
+import org.asaman.host.project.PythonPreference;
+import org.asaman.host.python.RequestedPythonVersion;
 
 /// Decides which Pythons, platforms and `only-binary` packages a sync uses. The command line
 /// overrides the settings, which override files such as `.python-version`.

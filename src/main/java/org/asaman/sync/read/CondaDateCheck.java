@@ -5,13 +5,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.build.plan.BuildLockStalenessReport;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.host.platform.LinuxTargetPlatform;
 
 /// Finds the build lock entries whose conda packages are newer than `exclude-newer`, as after the
 /// user has moved that date back. The lock stores no upload dates for conda packages, so this asks

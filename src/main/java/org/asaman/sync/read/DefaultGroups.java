@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.host.concurrent.Lazy;
 
 /// The groups that a sync takes because the project's installer does, as `uv sync` takes `dev`.
 ///

@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.plan.ProjectPythonFinder;
-import org.asaman.engine.plan.PythonPreference;
-import org.asaman.engine.plan.TargetSystemFactory;
-import org.asaman.engine.plan.VerificationPythonFinder;
-import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.python.RequestedPythonVersion;
+import org.asaman.build.plan.TargetSystemFactory;
+import org.asaman.build.plan.VerificationPythonFinder;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.project.ProjectPythonFinder;
+import org.asaman.host.project.PythonPreference;
+import org.asaman.host.python.PythonInterpreter;
+import org.asaman.host.python.RequestedPythonVersion;
 
 /// Chooses the minor version of Python for a project whose settings name none yet.
 ///

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PipCompileCommand;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.host.project.ProjectPythonFinder;
 
 /// Chooses the requirements file for a first sync, in a project where some of them were compiled
 /// without hashes.

@@ -3,9 +3,7 @@ package org.asaman.sync.read;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
-import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.build.lock.file.DependencySelectionOptions;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.OutdatedLockCheck;
@@ -17,6 +15,8 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.packagemanager.UvConfigFiles;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
 /// anything.

@@ -6,13 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.OwnProject;
-import org.asaman.engine.plan.packagemanager.ProjectCooldown;
-import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.build.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.build.plan.BuildLockStalenessReport;
+import org.asaman.build.plan.OwnProject;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
@@ -23,6 +20,9 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
+import org.asaman.host.packagemanager.ProjectCooldown;
+import org.asaman.host.packagemanager.UvConfigFiles;
 
 /// Lists the user's own projects whose build tools the build lock pins.
 public final class OwnProjects {

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
@@ -24,6 +23,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.host.files.UnixFileOwnership;
 
 /// Finds the lock or requirements files of the project in a folder.
 public final class ProjectFinder {

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.GitBlobId;
-import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.git.GitBlobId;
+import org.asaman.host.git.GitRunner;
 
 /// Asks git about a project's generated files. Without git or a repository, it finds nothing.
 public record ProjectGit(Path root, Map<String, String> environment) {

@@ -3,9 +3,7 @@ package org.asaman.sync.read;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
+import org.asaman.build.lock.file.DependencySelectionOptions;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -19,6 +17,8 @@ import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.pins.BuildLockOptions;
 import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// The paths and settings that belong to one lock or requirements file of a project.

@@ -1,7 +1,7 @@
 package org.asaman.sync.read;
 
 import java.util.List;
-import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.build.plan.ParsedProjectFileCache;
 
 /// Gives [ProjectReader] the Pythons, platforms and packages that a command works on.
 public sealed interface ProjectOptions permits CommandLineOptions, SavedOptions {

@@ -5,17 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.ProjectPythonFinder;
-import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.python.RequestedPythonVersion;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.build.lock.file.LockedInterpreter;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.request.BuildRequest;
+import org.asaman.build.toolchain.SharedBuildResources;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -26,6 +20,12 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.process.ExecutableSearchPath;
+import org.asaman.host.process.OperatingSystem;
+import org.asaman.host.project.ProjectPythonFinder;
+import org.asaman.host.python.PythonInterpreter;
+import org.asaman.host.python.RequestedPythonVersion;
 
 /// Finds the Pythons of this machine that a project can use. It downloads none.
 public record PythonFinder(SyncRequest request, BuildPlanner planner) {

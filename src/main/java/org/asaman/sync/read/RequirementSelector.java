@@ -4,21 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.InterpreterFilteredRequirements;
-import org.asaman.engine.plan.OutputAsInputGuard;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.engine.platform.PythonBuildTarget;
-import org.asaman.engine.python.PythonInterpreter;
+import org.asaman.build.lock.file.BuildLock;
+import org.asaman.build.lock.file.LockedInterpreter;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.build.plan.BuildLockStalenessReport;
+import org.asaman.build.plan.OutputAsInputGuard;
+import org.asaman.build.plan.ParsedProjectFileCache;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.host.platform.LinuxTargetPlatform;
+import org.asaman.host.platform.PythonBuildTarget;
+import org.asaman.host.project.InterpreterFilteredRequirements;
+import org.asaman.host.python.PythonInterpreter;
 
 /// Selects the requirements of each Python on each platform. The settings choose the version that
 /// markers are evaluated for, so an edit of the build lock cannot add or drop a package.

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
-import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.python.PythonInterpreter;
-import org.asaman.engine.request.BuildRequest;
+import org.asaman.build.lock.file.DependencySelectionOptions;
+import org.asaman.build.lock.file.LockedInterpreter;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.build.plan.ParsedProjectFileCache;
+import org.asaman.build.request.BuildRequest;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.host.pins.BuildLockOptions;
+import org.asaman.host.python.PythonInterpreter;
 
 /// Takes all choices from the project's own files, for `verify wheels`, `affected` and
 /// `asaman-generate`. No command-line option can override them.

@@ -9,15 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.conda.ToolchainSpec;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.platform.LinuxTargetPlatform;
-import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.build.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.build.request.BuildSettings;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -33,6 +27,12 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.pins.BuildLockOptions;
+import org.asaman.host.pins.BuildToolWheel;
+import org.asaman.host.pins.ToolchainSpec;
+import org.asaman.host.pins.WheelRepairSettings;
+import org.asaman.host.platform.LinuxTargetPlatform;
 
 /// The options of this sync that the settings file lacks, and that must be saved to it.
 ///

@@ -10,11 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.plan.BuildOutputFolders;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
+import org.asaman.build.request.BuildRequest;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -24,6 +20,10 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.host.checkout.GeneratedDirectoryDetector;
+import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.project.BuildOutputFolders;
+import org.asaman.host.project.WheelWithBuildRecord;
 import org.asaman.sync.verifiedfile.OutputFormat;
 
 /// The wheel output folder of a synced project. asaman searches for the project from the current

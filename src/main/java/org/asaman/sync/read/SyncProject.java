@@ -6,19 +6,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.lock.file.OwnProjectPins;
-import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.OwnProject;
-import org.asaman.engine.plan.PackageIndexClients;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.platform.PythonBuildTarget;
+import org.asaman.build.lock.file.BuildLock;
+import org.asaman.build.lock.file.DependencySelectionOptions;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.build.lock.file.OwnProjectPins;
+import org.asaman.build.plan.BuildLockStalenessReport;
+import org.asaman.build.plan.BuildPlanner;
+import org.asaman.build.plan.OwnProject;
+import org.asaman.build.plan.PackageIndexClients;
+import org.asaman.build.plan.ParsedProjectFileCache;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.host.platform.PythonBuildTarget;
 
 /// An immutable snapshot of a project's files, so that no later step reads them again.
 ///

@@ -8,14 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.lock.file.BuildLockOptions;
-import org.asaman.engine.lock.file.DependencySelectionOptions;
-import org.asaman.engine.request.BuildDepsInstallMode;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.request.BuildSettings;
-import org.asaman.engine.request.LockUpdateOptions;
-import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.build.lock.file.DependencySelectionOptions;
+import org.asaman.build.request.BuildDepsInstallMode;
+import org.asaman.build.request.BuildRequest;
+import org.asaman.build.request.BuildSettings;
+import org.asaman.build.request.LockUpdateOptions;
+import org.asaman.check.result.policy.VerificationPolicy;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
@@ -30,7 +28,9 @@ import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.result.policy.VerificationPolicy;
+import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.pins.BuildLockOptions;
+import org.asaman.host.pins.WheelRepairSettings;
 
 /// The options of one sync, combined with the project's settings.
 ///

@@ -3,17 +3,17 @@ package org.asaman.sync.read;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.InterpreterFilteredRequirements;
-import org.asaman.engine.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.build.lock.file.BuildLock;
+import org.asaman.build.lock.file.LockedInterpreter;
+import org.asaman.build.plan.BuildLockStalenessReport;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.host.pins.WheelRepairSettings;
+import org.asaman.host.platform.PythonBuildTarget;
+import org.asaman.host.project.InterpreterFilteredRequirements;
 import org.asaman.sync.verifiedfile.WheelSeal;
 
 /// One Python on one platform, with the requirements that apply to it.

@@ -8,18 +8,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
-import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
-import org.asaman.engine.request.BuildRequest;
-import org.asaman.engine.request.CommandLineIndexOptions;
+import org.asaman.build.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.build.lock.file.LockedSettingsTamperCheck;
+import org.asaman.build.request.BuildRequest;
+import org.asaman.build.request.CommandLineIndexOptions;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.packagemanager.PackageManagerBuildConfig;
+import org.asaman.host.packagemanager.PipAndUvSettingsReader;
 
 /// Warns if a sync is about to lock with options or variables that the project's files lack.
 /// `verify wheels` reads only those files, so it would reject the result or be unable to repeat it.

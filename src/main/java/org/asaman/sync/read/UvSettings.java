@@ -10,10 +10,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.packagemanager.UnsupportedSettingDetector;
-import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.build.plan.ParsedProjectFileCache;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
@@ -25,6 +22,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.index.settings.PackageManagerConfigReader;
+import org.asaman.host.packagemanager.UnsupportedSettingDetector;
+import org.asaman.host.packagemanager.UvConfigFiles;
 
 /// The uv settings that affect what `uv sync` installs, and where. Environment variables override
 /// the settings files.

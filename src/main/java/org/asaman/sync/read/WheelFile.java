@@ -8,11 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.FileFactCache;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.plan.buildrecord.RecordedBuild;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.build.plan.buildrecord.RecordedBuild;
+import org.asaman.check.input.AvailableWheelInventory;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -24,8 +21,11 @@ import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.input.AvailableWheelInventory;
-import org.asaman.proof.result.DistributionFileId;
+import org.asaman.gate.facts.DistributionFileId;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.cache.FileFactCache;
+import org.asaman.host.concurrent.ParallelTasks;
+import org.asaman.host.project.WheelWithBuildRecord;
 
 /// A wheel in the output folder or in the cache.
 ///

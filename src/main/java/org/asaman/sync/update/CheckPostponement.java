@@ -6,9 +6,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.Release;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.git.GitRemote;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.verifiedfile.ListedRelease;
 

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.DiskCacheStore;
-import org.asaman.engine.host.cache.JsonCache;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.cache.JsonCache;
+import org.asaman.host.concurrent.Lazy;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.SyncProject;
 

@@ -4,13 +4,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.check.input.IndexChange;
+import org.asaman.check.input.ReleaseIndexFinder;
+import org.asaman.check.result.DependencyToVerify;
+import org.asaman.check.update.PackageHistory.Replaced;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.proof.check.update.PackageHistory.Replaced;
-import org.asaman.proof.input.IndexChange;
-import org.asaman.proof.input.ReleaseIndexFinder;
-import org.asaman.proof.result.DependencyToVerify;
+import org.asaman.host.index.PackageIndexClient;
+import org.asaman.host.index.settings.IndexUrl;
 import org.asaman.sync.plan.PlannedWheel;
 
 /// Finds out whether a planned wheel comes from another index than the release that it replaces.

@@ -4,11 +4,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.host.concurrent.Lazy;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
 

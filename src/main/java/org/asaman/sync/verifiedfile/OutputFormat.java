@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -19,6 +18,7 @@ import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.files.AtomicFile;
 
 /// The format of a verified file, which `asaman-generate --format` selects.
 public enum OutputFormat {

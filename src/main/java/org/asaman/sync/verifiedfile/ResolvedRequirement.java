@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.index.SdistCandidate;
+import org.asaman.check.input.AvailableWheelInventory;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.host.index.SdistCandidate;
 
 /// The package name and version that a requirement resolves to among the wheels of a folder.
 ///

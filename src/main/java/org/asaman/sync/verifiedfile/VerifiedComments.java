@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.check.input.AvailableWheelInventory;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -23,7 +23,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.host.project.WheelWithBuildRecord;
 
 /// Reads and writes the `# Options:`, `# inputs:` and `# wheel:` comments of a verified file. They
 /// are optional: a file without them is not considered outdated.

@@ -16,6 +16,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.check.input.AvailableWheelInventory;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.Hint;
@@ -26,7 +27,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlValueFormatter;
-import org.asaman.proof.input.AvailableWheelInventory;
 
 /// The content of a verified file, the requirements file that asaman generates: pip options, then
 /// pinned requirements with their wheel hashes.

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.asaman.check.input.AvailableWheelInventory;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
@@ -21,7 +22,6 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.input.AvailableWheelInventory;
 
 /// Checks that a verified file is up to date, by comparing it with freshly generated text.
 ///

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.build.lock.file.BuildLock;
+import org.asaman.build.lock.file.MultiTargetBuildLock;
+import org.asaman.check.input.AvailableWheelInventory;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.input.AvailableWheelInventory;
 
 /// Knows the two old forms of a [VerifiedFile]:
 ///

@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.asaman.engine.event.ProgressListener;
-import org.asaman.engine.index.FileHasher;
+import org.asaman.check.input.AvailableWheelInventory;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -26,7 +25,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.input.AvailableWheelInventory;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.index.FileHasher;
 
 /// Generates a verified file, which pins each requirement to the hashes of its built wheels.
 ///

@@ -4,8 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -13,10 +12,11 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SyncedProjectHints;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.result.DistributionFileId;
-import org.asaman.proof.result.VerificationResultCause;
-import org.asaman.proof.result.WheelMatchLevel;
-import org.asaman.proof.result.WheelVerificationResult;
+import org.asaman.gate.facts.DistributionFileId;
+import org.asaman.gate.facts.VerificationResultCause;
+import org.asaman.gate.facts.WheelMatchLevel;
+import org.asaman.host.index.DistributionFile;
+import org.asaman.host.project.WheelWithBuildRecord;
 import org.asaman.sync.read.WheelFile;
 
 /// Collects the errors that `asaman verify wheels` finds in the files that a sync generated. The

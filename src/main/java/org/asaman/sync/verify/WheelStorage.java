@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.WheelBuildService;
+import org.asaman.build.service.WheelBuildService;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.git.GitRunner;
 import org.asaman.sync.read.ProjectGit;
 
 /// What git has of the files in the wheel folder.

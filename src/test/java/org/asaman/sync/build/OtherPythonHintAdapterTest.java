@@ -3,7 +3,7 @@ package org.asaman.sync.build;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.asaman.engine.build.frontend.BuildHints;
+import org.asaman.build.steps.frontend.BuildHints;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,4 +1,0 @@
-/// Prints messages, results and progress, and escapes untrusted text in them.
-///
-/// Start at [Console].
-package org.asaman.apps.cli.terminal;

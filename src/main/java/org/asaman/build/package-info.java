@@ -1,0 +1,4 @@
+/// Builds wheels from source.
+///
+/// Start at [org.asaman.build.service.WheelBuildService].
+package org.asaman.build;

@@ -1,0 +1,203 @@
+package org.asaman.check.compare.filetree;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.host.cache.FileFactCache;
+import org.asaman.host.cache.TreeSnapshot;
+
+/// A [FileTree] for a directory on disk. The directory is scanned once, and each file is hashed at
+/// most once.
+public final class DiskFileTree implements FileTree {
+  private static final int MAX_FILES = 2_000_000;
+  private static final ThreadLocal<FileContentFingerprint.Hasher> HASHER =
+      ThreadLocal.withInitial(FileContentFingerprint.Hasher::new);
+
+  private record FileEntry(Path file, boolean isRegularFile, boolean isSymlink) {}
+
+  private final Map<String, FileEntry> entries = new HashMap<>();
+  private final NavigableSet<String> paths = new TreeSet<>();
+  private final Map<String, FileContentFingerprint> fingerprintCache = new ConcurrentHashMap<>();
+
+  /// The files' states and what earlier runs have learned about them; empty if every file is read.
+  private final Optional<Memory> memory;
+
+  private record Memory(TreeSnapshot snapshot, FileFactCache facts) {}
+
+  /// Like [#scanUntrusted], but takes the files from a snapshot of the directory, and reads only
+  /// those that may have changed since `facts` were saved.
+  public static DiskFileTree ofSnapshot(
+      Path directory, TreeSnapshot snapshot, FileFactCache facts) {
+    return new DiskFileTree(directory, new Memory(snapshot, facts));
+  }
+
+  private DiskFileTree(Path root, Memory memory) {
+    this.memory = Optional.of(memory);
+    int prefixLength = root.resolve("name").toString().length() - "name".length();
+    memory
+        .snapshot()
+        .stats()
+        .forEach((file, stat) -> {
+          if (!stat.isDirectory()) {
+            add(
+                root,
+                file.toString().substring(prefixLength),
+                new FileEntry(file, stat.isRegularFile(), stat.isSymlink()));
+          }
+        });
+  }
+
+  /// Scans a directory that may have malicious content. For safety, symlinks, pipes and devices are
+  /// treated as empty files.
+  public static DiskFileTree scanUntrusted(Path directory) {
+    return new DiskFileTree(directory, false, _ -> false);
+  }
+
+  /// Scans a directory whose symlinks are safe to follow. Skips unreadable subdirectories.
+  public static DiskFileTree scanTrusted(Path directory, Predicate<Path> shouldSkipDirectory) {
+    return new DiskFileTree(directory, true, shouldSkipDirectory);
+  }
+
+  private DiskFileTree(Path root, boolean isTrusted, Predicate<Path> shouldSkipDirectory) {
+    this.memory = Optional.empty();
+    SimpleFileVisitor<Path> visitor =
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            return !directory.equals(root) && shouldSkipDirectory.test(directory)
+                ? FileVisitResult.SKIP_SUBTREE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            // In a trusted directory, follow symlinks to files, but not to directories.
+            boolean isRegularFile =
+                attributes.isRegularFile() || (isTrusted && Files.isRegularFile(file));
+            add(
+                root,
+                PortablePath.relativize(root, file),
+                new FileEntry(file, isRegularFile, !isRegularFile && attributes.isSymbolicLink()));
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException cause) {
+            if (!isTrusted) {
+              throw AsamanException.unreadable(file, cause);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        };
+    Path _ = ExceptionTranslator.read(root, () -> Files.walkFileTree(root, visitor));
+  }
+
+  private void add(Path root, String path, FileEntry entry) {
+    if (entries.size() == MAX_FILES) {
+      throw AsamanException.badFile(
+          root,
+          "cannot verify a directory with more than " + MAX_FILES + " files",
+          Hint.of("move data files out of the directory"));
+    }
+    entries.put(path, entry);
+    paths.add(path);
+  }
+
+  @Override
+  public boolean hasFile(String path) {
+    return entries.containsKey(path);
+  }
+
+  @Override
+  public NavigableSet<String> paths() {
+    return paths;
+  }
+
+  /// Returns the location on disk of `path`, which must exist in this tree.
+  public Path toDiskPath(String path) {
+    return requireEntry(path).file();
+  }
+
+  public boolean isRegularFile(String path) {
+    return hasFile(path) && requireEntry(path).isRegularFile();
+  }
+
+  /// Returns true if `path` is a regular file with the given SHA-256.
+  public boolean hasHash(String path, String sha256) {
+    return isRegularFile(path) && sha256(path).equals(sha256);
+  }
+
+  public String sha256(String path) {
+    return findFact("SHA-256", path)
+        .orElseGet(() -> putFact("SHA-256", path, fingerprint(path).sha256()));
+  }
+
+  /// Returns what [#putFact] has kept about a file, unless the file may have changed since.
+  public Optional<String> findFact(String kind, String path) {
+    return memory.flatMap(earlier ->
+        earlier
+            .facts()
+            .find(
+                kind + " " + path,
+                Objects.requireNonNull(earlier.snapshot().stats().get(toDiskPath(path)))));
+  }
+
+  /// Keeps a fact for later runs, and returns it. Call [#findFact] before you read the file.
+  public String putFact(String kind, String path, String fact) {
+    memory.ifPresent(earlier -> earlier.facts().put(kind + " " + path, fact));
+    return fact;
+  }
+
+  @Override
+  public FileContentFingerprint fingerprint(String path) {
+    return fingerprintCache.computeIfAbsent(path, _ -> HASHER.get().computeFingerprint(this, path));
+  }
+
+  @Override
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    return Optional.of(path)
+        .filter(this::isRegularFile)
+        .map(_ -> readFirstBytes(path, maxBytes + 1))
+        .filter(bytes -> bytes.length <= maxBytes);
+  }
+
+  @Override
+  public InputStream open(String path) {
+    return ExceptionTranslator.read(
+        toDiskPath(path),
+        () ->
+            isRegularFile(path)
+                ? Files.newInputStream(toDiskPath(path))
+                : InputStream.nullInputStream());
+  }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return Files.isExecutable(toDiskPath(path));
+  }
+
+  @Override
+  public boolean isSymlink(String path) {
+    return hasFile(path) && requireEntry(path).isSymlink();
+  }
+
+  private FileEntry requireEntry(String path) {
+    return Objects.requireNonNull(entries.get(path), path);
+  }
+}

@@ -1,0 +1,171 @@
+package org.asaman.cli.commands;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.asaman.build.request.BuildRequest;
+import org.asaman.build.service.WheelBuildService;
+import org.asaman.cli.terminal.AsamanVersion;
+import org.asaman.cli.terminal.Console;
+import org.asaman.cli.terminal.InterruptSignalHandler;
+import org.asaman.cli.terminal.ProgressDisplay;
+import org.asaman.cluster.RemoteBuildClient;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.toml.ParsedTomlCache;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.sync.check.WheelChecks;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/// The base class of all asaman commands. Subclasses declare their options as picocli fields and
+/// return the exit code from `call()`.
+public abstract class AbstractCliCommand implements Callable<Integer> {
+  public Console console = new Console(Map.of(), System.out, System.err);
+
+  /// Picocli's model of this command, which it sets when it creates the parser.
+  @Spec protected CommandSpec spec = CommandSpec.create();
+
+  /// Attaches this command to the given console, and returns a picocli parser for the command.
+  public final CommandLine createCommandLine(Console commandConsole) {
+    console = commandConsole;
+    CommandLine commandLine = new CommandLine(this);
+    adaptSharedOptions();
+    return commandLine;
+  }
+
+  /// Lets a command remove the inherited options that it does not support, or change their help.
+  protected void adaptSharedOptions() {}
+
+  protected void removeOptions(String... optionNames) {
+    for (String name : optionNames) {
+      spec.remove(spec.findOption(name));
+    }
+  }
+
+  /// Like [#removeOptions], and also removes the options that only a build needs.
+  void removeBuildOptions(String... otherOptionNames) {
+    removeOptions(
+        "--source-date-epoch", "--jobs", "--sandbox", "--root", "--timeout", "--toolchain-mirror");
+    removeOptions(otherOptionNames);
+  }
+
+  void setOptionDescription(String optionName, String description) {
+    OptionSpec option = spec.findOption(optionName);
+    spec.remove(option);
+    spec.addOption(option.toBuilder().description(description).build());
+  }
+
+  /// Adapts the build options to a command that verifies published wheels.
+  void adaptOptionsForPublishedWheels() {
+    // `--source-date-epoch` is removed, because verification detects each wheel's timestamp.
+    removeOptions("--source-date-epoch", "--no-hash");
+    setOptionDescription(
+        "--exclude-newer",
+        "First try build dependencies released before this date (default: the day each"
+            + " wheel was uploaded).");
+    setOptionDescription(
+        "--python",
+        "Verify the wheels for this Python: a version such as 3.15, or a path (default:"
+            + " the project's, or python3). Rebuilds may try other versions too.");
+  }
+
+  protected ParseResult parseResult() {
+    return spec.commandLine().getParseResult();
+  }
+
+  /// Converts the parsed options back into arguments such as `--jobs=4`.
+  List<String> formatMatchedOptions() {
+    List<String> arguments = new ArrayList<>();
+    for (OptionSpec option : parseResult().matchedOptionsSet()) {
+      String name = option.longestName();
+      if (option.arity().max() == 0) {
+        arguments.add(name);
+      } else {
+        option.originalStringValues().forEach(value -> arguments.add(name + "=" + value));
+      }
+    }
+    return arguments;
+  }
+
+  RepeatableVerifyArguments repeatableArguments() {
+    return new RepeatableVerifyArguments(formatMatchedOptions(), readDefaultArguments());
+  }
+
+  protected static void createDirectory(Path directory, Hint hint) {
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw AsamanException.badFile(directory, "failed to create the directory", e, hint);
+    }
+  }
+
+  /// Returns the project's settings as command-line arguments, such as `--python=3.12`. The user's
+  /// own arguments take precedence.
+  public List<String> readDefaultArguments() {
+    return List.of();
+  }
+
+  /// Returns the settings that apply to an input file such as `uv.lock`, as command-line arguments.
+  static List<String> readOptionsFor(Path input) {
+    return UnixFileOwnership.readConfigBeside(input).forInput(input).options();
+  }
+
+  /// Stops error hints from suggesting `asaman build` or `asaman lock` if the project uses `asaman
+  /// sync` instead.
+  void adaptHintsToProject(BuildRequest request) {
+    if (request.packages().isSynced()) {
+      console.suggestSyncCommandInHints();
+    }
+  }
+
+  void noteUnlessQuiet(CommonCommandOptions commonOptions, Optional<Message> note) {
+    note.filter(_ -> !commonOptions.quiet).ifPresent(console::note);
+  }
+
+  /// A callback that does a command's work, using the given build service and progress display.
+  public interface BuildServiceTask<T> {
+    T run(WheelBuildService service, ProgressDisplay progress) throws InterruptedException;
+  }
+
+  /// Runs `task` with a new build service and progress display, and closes both afterwards. Ctrl-C
+  /// interrupts the task cleanly.
+  public <T> T runWithBuildService(CommonCommandOptions commonOptions, BuildServiceTask<T> task)
+      throws InterruptedException {
+    commonOptions.checkUsage();
+    Map<String, String> environment = console.environment();
+    Path cacheDirectory = commonOptions.resolveCacheDirectory(environment);
+    Path uvExecutable = Path.of(System.getProperty("asaman.uv", "uv"));
+    try (WheelBuildService service =
+            new WheelBuildService(
+                cacheDirectory,
+                AsamanVersion.nameAndVersion(),
+                uvExecutable,
+                environment,
+                WheelChecks.ALL,
+                RemoteBuildClient::connect);
+        InterruptSignalHandler _ = new InterruptSignalHandler(console);
+        ProgressDisplay progress =
+            ProgressDisplay.create(console, commonOptions.quiet, commonOptions.verbose)) {
+      DiskCacheStore store = service.store();
+      // The launcher skips its trial start of the JVM if the cache has this key.
+      String startKey = System.getProperty("asaman.started", "");
+      if (!startKey.isEmpty()) {
+        store.putValue(Digest.ofUtf8(startKey), "");
+      }
+      return new ParsedTomlCache(service.program(), store::findValue, store::putValue)
+          .run(() -> task.run(service, progress));
+    }
+  }
+}

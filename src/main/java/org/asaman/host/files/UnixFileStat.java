@@ -1,0 +1,87 @@
+package org.asaman.host.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// The result of `lstat`, with times in nanoseconds. On Windows, the inode and times are 0.
+public record UnixFileStat(int mode, long inode, long size, long mtime, long ctime) {
+  /// On a file system with coarse timestamps, two changes within this interval may get the same
+  /// timestamp.
+  public static final Duration TIMESTAMP_GRANULARITY = Duration.ofSeconds(2);
+
+  private static final int TYPE_MASK = 0170000;
+  private static final int DIRECTORY = 0040000;
+  private static final int REGULAR_FILE = 0100000;
+  private static final int SYMLINK = 0120000;
+  private static final int READ = 0444;
+  private static final int READ_AND_EXECUTE = 0555;
+
+  public static UnixFileStat of(Path path) throws IOException {
+    if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      BasicFileAttributes basicAttributes =
+          Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      int mode =
+          basicAttributes.isSymbolicLink()
+              ? SYMLINK
+              : basicAttributes.isDirectory() ? DIRECTORY | READ_AND_EXECUTE : REGULAR_FILE | READ;
+      return new UnixFileStat(mode, 0, basicAttributes.size(), 0, 0);
+    }
+    Map<String, Object> unixAttributes =
+        Files.readAttributes(
+            path, "unix:mode,ino,size,lastModifiedTime,ctime", LinkOption.NOFOLLOW_LINKS);
+    return new UnixFileStat(
+        (int) longAttribute(unixAttributes, "mode"),
+        longAttribute(unixAttributes, "ino"),
+        longAttribute(unixAttributes, "size"),
+        longAttribute(unixAttributes, "lastModifiedTime"),
+        longAttribute(unixAttributes, "ctime"));
+  }
+
+  private static long longAttribute(Map<String, Object> attributes, String name) {
+    Object value = Objects.requireNonNull(attributes.get(name));
+    return value instanceof FileTime time
+        ? time.to(TimeUnit.NANOSECONDS)
+        : ((Number) value).longValue();
+  }
+
+  public boolean isDirectory() {
+    return (mode & TYPE_MASK) == DIRECTORY;
+  }
+
+  public boolean isRegularFile() {
+    return (mode & TYPE_MASK) == REGULAR_FILE;
+  }
+
+  public boolean isSymlink() {
+    return (mode & TYPE_MASK) == SYMLINK;
+  }
+
+  public boolean isExecutable() {
+    return (mode & 0100) != 0;
+  }
+
+  /// Returns true if everyone can read the file, and either everyone or nobody can execute it.
+  public boolean hasStandardMode() {
+    return (mode & READ_AND_EXECUTE) == (isDirectory() || isExecutable() ? READ_AND_EXECUTE : READ);
+  }
+
+  /// Returns true if the next change to the file is sure to change its ctime.
+  ///
+  /// Some file systems store only whole seconds. There, a file that was just modified could be
+  /// modified again and keep the same ctime.
+  public boolean hasReliableCtime() {
+    Instant changeTime = Instant.EPOCH.plusNanos(ctime);
+    return ctime != 0
+        && (ctime % 1_000_000_000 != 0
+            || changeTime.plus(TIMESTAMP_GRANULARITY).isBefore(Instant.now()));
+  }
+}

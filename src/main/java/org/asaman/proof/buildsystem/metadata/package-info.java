@@ -1,5 +1,0 @@
-/// Holds the name, version and requirements that a project declares, and compares sets of
-/// requirements.
-///
-/// Start at [DeclaredProjectMetadata].
-package org.asaman.proof.buildsystem.metadata;

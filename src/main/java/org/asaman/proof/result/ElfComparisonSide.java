@@ -1,8 +1,0 @@
-package org.asaman.proof.result;
-
-/// Identifies one of the two ELF files being compared: the file from the published wheel, or its
-/// rebuild.
-public enum ElfComparisonSide {
-  PUBLISHED,
-  REBUILT
-}

@@ -1,4 +1,0 @@
-/// Converts verification results to and from the JSON that reports, caches and the server store.
-///
-/// Start at [WheelVerificationResultJson].
-package org.asaman.proof.result.json;

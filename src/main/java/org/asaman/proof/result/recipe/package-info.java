@@ -1,5 +1,0 @@
-/// Describes the build dependencies and settings that reproduce a published wheel, so that others
-/// can repeat the rebuild.
-///
-/// Start at [RebuildRecipe].
-package org.asaman.proof.result.recipe;

@@ -1,7 +1,0 @@
-/// Runs `asaman stress`, which rebuilds a wheel under varied conditions. `proof/reproducibility`
-/// compares the rebuilds.
-///
-/// Start at [ReproducibilityCheckRunner].
-///
-/// [BuildScriptNondeterminismScanner] finds the build script lines that may cause a difference.
-package org.asaman.proof.stress;

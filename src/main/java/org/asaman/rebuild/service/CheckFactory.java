@@ -1,0 +1,47 @@
+package org.asaman.rebuild.service;
+
+import org.asaman.check.review.UpdateCheckRunner;
+import java.util.List;
+import java.util.function.Supplier;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.index.PackageIndexClient;
+import org.asaman.build.request.BuildRequest;
+/// Connects the checks, which know no builder, to the build engine.
+import org.asaman.build.service.WheelBuildService;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.check.commit.SourceBuilder;
+import org.asaman.check.input.CheckSession;
+
+public record CheckFactory(
+    WheelBuildService engine, BuildRequest request, ProgressListener listener) {
+  public CheckSession createSession(WheelBuildService.RebuildSession session) {
+    return new CheckSession(
+        session.inputs(),
+        session.python(),
+        session.index(),
+        engine.store(),
+        session.rebuilders().getFirst().uv()::canParseProjectSettings);
+  }
+
+  /// Sets up the check of updates.
+  ///
+  /// @param builders supplies a builder for each Python; none if this run does not build
+  public UpdateCheckRunner createUpdateCheck(
+      PackageIndexClient index,
+      Supplier<List<SourceBuilder>> builders,
+      VerificationConfig settings) {
+    return new UpdateCheckRunner(
+        engine.program(),
+        engine.store(),
+        engine.environment(),
+        index,
+        builders,
+        new Lazy<>(() ->
+            engine
+                .newPlanner(request, _ -> {})
+                .findVerificationPythons(request.withPythons(List.of()))),
+        settings,
+        listener);
+  }
+}

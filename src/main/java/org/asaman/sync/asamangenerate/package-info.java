@@ -1,4 +1,0 @@
-/// Runs `asaman-generate`, which writes or checks the verified file for existing wheels.
-///
-/// Start at [VerifiedFileWriter].
-package org.asaman.sync.asamangenerate;
