@@ -130,72 +130,34 @@ public record CommandLineRunner(String programName, Console console) {
   }
 
   private int execute(List<String> arguments, boolean isGenerateProgram) {
-    CommandLine commandLine;
+    ParseResult parsed;
     try (BackgroundClassPreloader _ =
         new BackgroundClassPreloader(
             !arguments.isEmpty() && Collections.disjoint(arguments, TOP_LEVEL_OPTIONS))) {
-      commandLine =
+      CommandLine commandLine =
           isGenerateProgram
               ? createGenerateCommandLine(console)
               : createAsamanCommandLine(console, arguments.stream().limit(1).toList());
       // An argument such as `@FILE` belongs to the command that `asaman run` starts.
       commandLine.setExpandAtFiles(arguments.indexOf("run") != 0);
       installHelpFormatter(commandLine, arguments.contains(HELP_ALL_OPTION));
-      commandLine.setParameterExceptionHandler((e, _) -> reportUsageError(e));
-      commandLine.setExecutionExceptionHandler((e, _, _) -> reportFailure(e));
-      arguments.addAll(
-          Math.min(1, arguments.size()), readOptionsFromSettings(commandLine, arguments));
+      parsed = commandLine.parseArgs(arguments.toArray(String[]::new));
+      ParseResult command = parsed.hasSubcommand() ? parsed.subcommand() : parsed;
+      if (!command.isUsageHelpRequested()
+          && command.commandSpec().userObject() instanceof AbstractCliCommand cliCommand) {
+        cliCommand.applySettings();
+      }
+    } catch (CommandLine.ParameterException e) {
+      return reportUsageError(e);
     } catch (AsamanException e) {
       return reportFailure(e);
     }
-    return console.execute(commandLine, arguments.toArray(String[]::new));
-  }
-
-  /// Reads the project's `[tool.asaman]` settings and returns them as command-line arguments, such
-  /// as `--python=3.12`. Skips options that the user already passed.
-  private static List<String> readOptionsFromSettings(
-      CommandLine commandLine, List<String> arguments) {
     try {
-      ParseResult parseResult = commandLine.parseArgs(arguments.toArray(String[]::new));
-      ParseResult commandParseResult =
-          parseResult.hasSubcommand() ? parseResult.subcommand() : parseResult;
-      CommandSpec command = commandParseResult.commandSpec();
-      if (commandParseResult.isUsageHelpRequested()
-          || !(command.userObject() instanceof AbstractCliCommand programCommand)) {
-        return List.of();
-      }
-      return programCommand.readDefaultArguments().stream()
-          .filter(argument -> {
-            OptionSpec option = command.findOption(argument.replaceFirst("=.*", ""));
-            boolean isForOtherCommand =
-                (argument.startsWith("--output=")
-                        && !(programCommand instanceof BuildCommand build && !build.release))
-                    // Ignore the `locked` setting for `asaman sync`, whose job is to update the
-                    // build lock.
-                    || (argument.equals("--locked") && programCommand instanceof SyncCommand)
-                    // The `exclude-newer` setting is for the project's builds, not for verifying
-                    // published wheels.
-                    || (argument.startsWith("--exclude-newer=")
-                        && command.findOption("--source-date-epoch") == null);
-            // Ignore the `toolchain-mirror` setting during verification. An untrusted project could
-            // otherwise supply the compilers that check its own wheels.
-            boolean isUnsafe =
-                argument.startsWith("--toolchain-mirror=")
-                    && command.findOption("--toolchain") == null;
-            boolean isOverridden =
-                (argument.equals("--hermetic")
-                        && commandParseResult.hasMatchedOption("--no-hermetic"))
-                    || (argument.equals("--no-hermetic")
-                        && commandParseResult.hasMatchedOption("--hermetic"));
-            return option != null
-                && !isOverridden
-                && !commandParseResult.hasMatchedOption(option)
-                && !isForOtherCommand
-                && !isUnsafe;
-          })
-          .toList();
-    } catch (CommandLine.ParameterException _) {
-      return List.of(); // The parse error is reported later, on execution.
+      return console.execute(parsed);
+    } catch (CommandLine.ParameterException e) {
+      return reportUsageError(e);
+    } catch (CommandLine.ExecutionException e) {
+      return reportFailure(e.getCause() instanceof Exception cause ? cause : e);
     }
   }
 

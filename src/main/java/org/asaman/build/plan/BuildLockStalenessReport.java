@@ -30,6 +30,7 @@ import org.asaman.build.toolchain.TargetSystem;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -316,7 +317,7 @@ public record BuildLockStalenessReport(
             "invalid `toolchain` setting", Hint.of("correct it, as in `toolchain = \"gcc=14\"`"));
     Optional<ToolchainSpec> configuredSpec =
         ExceptionTranslator.parse(
-            () -> config.option("--toolchain").map(ToolchainSpec::parse),
+            () -> config.option(SettingKey.TOOLCHAIN).map(ToolchainSpec::parse),
             reason -> AsamanException.badFile(config.file(), error.withCause(reason)));
     if (!ToolchainOptions.ofCompilers(configuredSpec).isSatisfiedBy(lock.toolchain())) {
       addDifference(Reason.TOOLCHAIN, "its compilers do not match your `toolchain` setting");

@@ -10,6 +10,7 @@ import org.asaman.build.lock.file.BuildLock;
 import org.asaman.build.lock.file.LockedPackage;
 import org.asaman.build.toolchain.TargetSystem;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.requirements.DependencyCooldown;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -55,7 +56,7 @@ record ExcludeNewerChange(
     boolean lostOwnLimit =
         entry.explicitCutoff().isPresent()
             && ownLimit.isEmpty()
-            && installer.config().option("--exclude-newer").isEmpty();
+            && installer.config().option(SettingKey.EXCLUDE_NEWER).isEmpty();
     return Optional.of(new InstallerBuildSettings(installer.projectCutoffs()))
         .filter(_ -> lostOwnLimit)
         .map(project ->

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.asaman.build.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.build.execution.action.BuildTimeouts;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -87,14 +88,14 @@ public record BuildSettings(
         buildDeps,
         new WheelRepairSettings(
             config
-                .option("--plat")
-                .or(() -> config.option("--repair").map(_ -> WheelRepairSettings.AUTO)),
-            config.option("--strip").isPresent()));
+                .option(SettingKey.PLAT)
+                .or(() -> config.option(SettingKey.REPAIR).map(_ -> WheelRepairSettings.AUTO)),
+            config.option(SettingKey.STRIP).isPresent()));
   }
 
   public static Optional<Long> readEpoch(ProjectConfig config) {
     return ExceptionTranslator.parse(
-        () -> config.option("--source-date-epoch").map(BuildSettings::parseEpoch),
+        () -> config.option(SettingKey.SOURCE_DATE_EPOCH).map(BuildSettings::parseEpoch),
         _ ->
             AsamanException.badFile(
                 config.file(),

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.check.result.LoosenedVerificationSetting;
@@ -24,7 +24,9 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.GitRepositoryConfig;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationConfig;
@@ -41,12 +43,23 @@ import org.asaman.host.packagemanager.ProjectCooldown;
 /// Compares a project's current settings with its settings at the `--since` revision. Finds the
 /// settings that became less strict, and the packages that must be verified again.
 public final class ProjectSettingsComparer {
-  private static final Pattern FILE_SELECTION_OPTION =
-      Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
+  private static final Set<SettingKey> FILE_SELECTION_OPTIONS =
+      EnumSet.of(
+          SettingKey.PYTHON,
+          SettingKey.INDEX_URL,
+          SettingKey.FIND_LINKS,
+          SettingKey.NO_INDEX,
+          SettingKey.ROOT);
 
-  private static final Pattern HARMLESS_OPTION =
-      Pattern.compile(
-          "--(output|timeout|keep-sources|build-tag|no-hash|no-hermetic|wheels-from)\\b");
+  private static final Set<SettingKey> HARMLESS_OPTIONS =
+      EnumSet.of(
+          SettingKey.OUTPUT,
+          SettingKey.TIMEOUT,
+          SettingKey.KEEP_SOURCES,
+          SettingKey.BUILD_TAG,
+          SettingKey.NO_HASH,
+          SettingKey.NO_HERMETIC,
+          SettingKey.WHEELS_FROM);
 
   private final ProjectConfig baselineConfig;
   private final ProjectConfig currentConfig;
@@ -80,8 +93,15 @@ public final class ProjectSettingsComparer {
     compareTrustedBuilders();
     currentConfig.packageEntries().forEach(this::compareBuildSettings);
     List<String> baselineOptions =
-        baselineConfig.options().stream().map(toWorkingTreePaths).toList();
-    addEachNotIn(Kind.OPTION, "", currentConfig.options().stream(), baselineOptions);
+        baselineConfig.options().stream()
+            .map(OptionSetting::toString)
+            .map(toWorkingTreePaths)
+            .toList();
+    addEachNotIn(
+        Kind.OPTION,
+        "",
+        currentConfig.options().stream().map(OptionSetting::toString),
+        baselineOptions);
     compareOtherSettings();
   }
 
@@ -95,12 +115,14 @@ public final class ProjectSettingsComparer {
         instanceof ProjectConfig(_, _, var seeds, _, _, _, _, var options, var remote, _, _, _)) {
       Stream.concat(
               options.stream()
-                  .filter(option -> !HARMLESS_OPTION.matcher(option).lookingAt())
-                  .map(toWorkingTreePaths)
+                  .filter(option -> !HARMLESS_OPTIONS.contains(option.key()))
+                  .map(option ->
+                      new OptionSetting(option.key(), toWorkingTreePaths.apply(option.value())))
                   .filter(option ->
                       !currentConfig.options().contains(option)
-                          && (option.startsWith("--find-links")
-                              || currentConfig.option(option.split("=", 2)[0]).isEmpty())),
+                          && (option.key() == SettingKey.FIND_LINKS
+                              || currentConfig.option(option.key()).isEmpty()))
+                  .map(OptionSetting::toString),
               Stream.concat(
                   listRemovedBuildSettings(),
                   baselineConfig.syncConfigs().stream().flatMap(this::listRemovedSyncSettings)))
@@ -153,8 +175,9 @@ public final class ProjectSettingsComparer {
             Stream.concat(
                 before.options().stream()
                     .filter(option ->
-                        !HARMLESS_OPTION.matcher(option).lookingAt()
-                            && !table.keys().contains(option.replaceAll("(?s)^--|=.*", ""))),
+                        !HARMLESS_OPTIONS.contains(option.key())
+                            && !table.keys().contains(option.key().key()))
+                    .map(OptionSetting::toString),
                 Stream.of("build-rules = " + before.buildRulesRevision())
                     .filter(_ -> table.buildRulesRevision() < before.buildRulesRevision())))
         .map(setting -> "sync." + before.name() + ": " + setting);
@@ -216,7 +239,7 @@ public final class ProjectSettingsComparer {
         .findSyncConfig(input)
         .ifPresent(table -> {
           table.onlyBinary().forEach(value -> options.add("--only-binary=" + value));
-          options.addAll(table.options());
+          table.options().forEach(option -> options.add(option.toString()));
           if (!table.hermetic()) {
             options.add("hermetic = false");
           }
@@ -495,7 +518,8 @@ public final class ProjectSettingsComparer {
 
   private static Stream<String> findFileSelectionOptions(ProjectConfig config) {
     return config.options().stream()
-        .filter(option -> FILE_SELECTION_OPTION.matcher(option).lookingAt());
+        .filter(option -> FILE_SELECTION_OPTIONS.contains(option.key()))
+        .map(OptionSetting::toString);
   }
 
   private static String formatAttestationLocation(TrustedBuildersConfig.TrustedBuilder builder) {

@@ -15,6 +15,8 @@ import org.asaman.cli.terminal.Console;
 import org.asaman.cli.terminal.InterruptSignalHandler;
 import org.asaman.cli.terminal.ProgressDisplay;
 import org.asaman.cluster.RemoteBuildClient;
+import org.asaman.formats.config.OptionSetting;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -36,6 +38,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
 
   /// Picocli's model of this command, which it sets when it creates the parser.
   @Spec protected CommandSpec spec = CommandSpec.create();
+
+  private List<OptionSetting> settings = List.of();
 
   /// Attaches this command to the given console, and returns a picocli parser for the command.
   public final CommandLine createCommandLine(Console commandConsole) {
@@ -100,7 +104,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
   }
 
   RepeatableVerifyArguments repeatableArguments() {
-    return new RepeatableVerifyArguments(formatMatchedOptions(), readDefaultArguments());
+    return new RepeatableVerifyArguments(
+        formatMatchedOptions(), settings.stream().map(OptionSetting::toString).toList());
   }
 
   protected static void createDirectory(Path directory, Hint hint) {
@@ -111,15 +116,57 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns the project's settings as command-line arguments, such as `--python=3.12`. The user's
-  /// own arguments take precedence.
-  public List<String> readDefaultArguments() {
+  /// Reads the project's settings for this command. The user's own options take precedence.
+  List<OptionSetting> readSettings() {
     return List.of();
   }
 
-  /// Returns the settings that apply to an input file such as `uv.lock`, as command-line arguments.
-  static List<String> readOptionsFor(Path input) {
+  /// Returns the settings that apply to an input file such as `uv.lock`.
+  static List<OptionSetting> readSettingsFor(Path input) {
     return UnixFileOwnership.readConfigBeside(input).forInput(input).options();
+  }
+
+  /// Whether `--output` names the directory of built wheels, like the setting `output`.
+  boolean takesOutputSetting() {
+    return false;
+  }
+
+  /// Fills in the options that the user has not passed from the project's settings. Call it once,
+  /// before the command runs.
+  public final void applySettings() {
+    settings = readSettings();
+    try {
+      SettingsBinder.bind(selectSettings(settings), spec);
+    } catch (IllegalArgumentException e) {
+      throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  /// Returns the settings that this command takes, and that no option of the user replaces.
+  List<OptionSetting> selectSettings(List<OptionSetting> candidates) {
+    return candidates.stream()
+        .filter(setting -> hasOption(setting.key().option()) && !isTyped(setting.key()))
+        .filter(setting ->
+            switch (setting.key()) {
+              case OUTPUT -> takesOutputSetting();
+              // The date is for the project's builds, and not for verifying published wheels.
+              case EXCLUDE_NEWER -> hasOption("--source-date-epoch");
+              // An untrusted project must not supply the compilers that check its own wheels.
+              case TOOLCHAIN_MIRROR -> hasOption("--toolchain");
+              case HERMETIC -> !isTyped(SettingKey.NO_HERMETIC);
+              case NO_HERMETIC -> !isTyped(SettingKey.HERMETIC);
+              default -> true;
+            })
+        .toList();
+  }
+
+  private boolean hasOption(String name) {
+    return spec.findOption(name) != null;
+  }
+
+  private boolean isTyped(SettingKey key) {
+    // `asaman status` uses the options of a sync that has no command line.
+    return parseResult() != null && parseResult().hasMatchedOption(key.option());
   }
 
   /// Stops error hints from suggesting `asaman build` or `asaman lock` if the project uses `asaman

@@ -19,6 +19,7 @@ import org.asaman.cli.terminal.ReproducibilityReportPrinter;
 import org.asaman.evidence.AttestationAuthor;
 import org.asaman.evidence.AttestationDirectory;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -105,8 +106,13 @@ public final class BuildCommand extends AbstractCliCommand {
   }
 
   @Override
-  public List<String> readDefaultArguments() {
-    return inputOptions.readDefaultArguments(release);
+  List<OptionSetting> readSettings() {
+    return inputOptions.readSettings(release);
+  }
+
+  @Override
+  boolean takesOutputSetting() {
+    return !release;
   }
 
   @Override

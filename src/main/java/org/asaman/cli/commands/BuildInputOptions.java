@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.build.request.BuildDepsInstallMode;
 import org.asaman.cli.terminal.CommandHelpFormatter;
 import org.asaman.formats.applock.DependencyFileFinder;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -147,11 +148,11 @@ public final class BuildInputOptions {
         .orElse(Path.of("pyproject.toml"));
   }
 
-  /// Returns the project's `[tool.asaman]` settings as command-line arguments.
+  /// Returns the project's `[tool.asaman]` settings.
   ///
   /// @param defaultToCurrentProject true if the command's default input is the current project,
   ///   false if it is the project's lock file
-  List<String> readDefaultArguments(boolean defaultToCurrentProject) {
+  List<OptionSetting> readSettings(boolean defaultToCurrentProject) {
     int targetCount =
         Stream.of(targets, requirementsFiles, sdistFiles, sdistDirectories)
             .mapToInt(List::size)

@@ -10,6 +10,7 @@ import org.asaman.build.request.BuildDepsInstallMode;
 import org.asaman.build.request.BuildRequest;
 import org.asaman.build.request.RemoteServerOptions;
 import org.asaman.cli.terminal.ExitCode;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -71,8 +72,8 @@ public final class BundleCommand extends AbstractCliCommand {
   @Mixin CommonCommandOptions commonOptions = new CommonCommandOptions();
 
   @Override
-  public List<String> readDefaultArguments() {
-    return readOptionsFor(
+  List<OptionSetting> readSettings() {
+    return readSettingsFor(
         findSyncedProject()
             .map(ProjectLayout::input)
             .orElseGet(inputFileOption::settingsLookupPath));
@@ -86,11 +87,8 @@ public final class BundleCommand extends AbstractCliCommand {
 
   /// Whether the user typed an option that selects a target or packages. Settings do not count.
   private boolean hasSelectingOption() {
-    List<String> settings = readDefaultArguments();
     return parseResult().originalArgs().stream()
-        .anyMatch(argument ->
-            SELECTING_OPTIONS.contains(argument.replaceFirst("=.*", ""))
-                && !settings.contains(argument));
+        .anyMatch(argument -> SELECTING_OPTIONS.contains(argument.replaceFirst("=.*", "")));
   }
 
   /// Throws if the file that another command got with `--bundle` does not exist.

@@ -23,7 +23,9 @@ import org.asaman.cli.terminal.ChangedFilesPrinter;
 import org.asaman.cli.terminal.ExitCode;
 import org.asaman.cli.terminal.ReportFileWriter;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -93,7 +95,7 @@ public final class DiffCommand extends AbstractCliCommand {
   }
 
   @Override
-  public List<String> readDefaultArguments() {
+  List<OptionSetting> readSettings() {
     if (!isRelease(leftArgument) && !isRelease(rightArgument)) {
       return List.of();
     }
@@ -106,7 +108,7 @@ public final class DiffCommand extends AbstractCliCommand {
     // Take the index options from `[tool.asaman.sync]`, but ignore its `python` setting, because
     // those Python versions may not be installed here.
     return config.forInput(file).options().stream()
-        .filter(option -> !option.startsWith("--python=") || config.options().contains(option))
+        .filter(option -> option.key() != SettingKey.PYTHON || config.options().contains(option))
         .toList();
   }
 

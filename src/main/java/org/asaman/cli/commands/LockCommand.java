@@ -15,6 +15,7 @@ import org.asaman.build.request.LockUpdateOptions;
 import org.asaman.build.service.WheelBuildService;
 import org.asaman.cli.terminal.ExitCode;
 import org.asaman.cli.terminal.SyncChangeFormatter;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -106,8 +107,8 @@ public final class LockCommand extends AbstractCliCommand {
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
   @Override
-  public List<String> readDefaultArguments() {
-    return readOptionsFor(inputFileOption.settingsLookupPath());
+  List<OptionSetting> readSettings() {
+    return readSettingsFor(inputFileOption.settingsLookupPath());
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 /// Selects the arguments of `asaman verify` or `asaman evidence` to repeat in a suggested command.
 ///
 /// @param options the parsed options, such as `--jobs=4`
-/// @param defaults the options to omit because they come from the project's settings, such as
+/// @param defaults the options to omit because the project's settings have them too, such as
 ///   `--python=3.12`
 record RepeatableVerifyArguments(List<String> options, List<String> defaults) {
   /// The options to leave out of a suggested command: those that write files or format the output.

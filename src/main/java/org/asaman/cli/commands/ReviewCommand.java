@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +29,7 @@ import org.asaman.cli.commands.ProjectReviews.ProjectReview;
 import org.asaman.cli.terminal.ExitCode;
 import org.asaman.cli.terminal.ProgressDisplay;
 import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -49,9 +49,9 @@ import org.asaman.host.git.LocalGitRevision;
 import org.asaman.rebuild.service.CheckFactory;
 import org.asaman.report.VerificationReport;
 import org.asaman.report.VerifyCommandLine;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -131,17 +131,10 @@ public final class ReviewCommand extends AbstractCliCommand {
         .orElseGet(() -> ChangedDependencyFiles.findRoot().resolve("pyproject.toml"));
   }
 
-  /// Returns the project's settings as command-line arguments. Ignores the settings that apply only
-  /// to builds, such as `[tool.asaman.sync]`.
+  /// Ignores the settings that apply only to builds, such as `[tool.asaman.sync]`.
   @Override
-  public List<String> readDefaultArguments() {
-    return readOptionsBeside(settingsLookupPath());
-  }
-
-  private List<String> readOptionsBeside(Path file) {
-    return UnixFileOwnership.readConfigBeside(file).options().stream()
-        .filter(option -> spec.findOption(option.split("=", 2)[0]) != null)
-        .toList();
+  List<OptionSetting> readSettings() {
+    return UnixFileOwnership.readConfigBeside(settingsLookupPath()).options();
   }
 
   private VerifyTargets findLockFiles() {
@@ -258,7 +251,7 @@ public final class ReviewCommand extends AbstractCliCommand {
               for (Path file : otherFiles) {
                 try {
                   VerifyTargets targets = toTargets(List.of(file)).withBaseline(baseline);
-                  CommonCommandOptions options = parseOptionsFor(file);
+                  CommonCommandOptions options = resolveOptionsFor(file);
                   results.add(
                       reviewProject(service, buildService, listener, targets, options, changes));
                 } catch (AsamanException e) {
@@ -370,21 +363,21 @@ public final class ReviewCommand extends AbstractCliCommand {
 
   /// Returns the options for reviewing `file`: those that the user typed, plus the settings of the
   /// project that contains `file`. The root project's settings are left out.
-  private CommonCommandOptions parseOptionsFor(Path file) {
-    List<String> arguments = new ArrayList<>(formatMatchedOptions());
-    readDefaultArguments().forEach(arguments::remove);
-    Set<String> names =
-        arguments.stream().map(argument -> argument.split("=", 2)[0]).collect(Collectors.toSet());
-    readOptionsBeside(ProjectDependencyFiles.settingsLookupPath(file)).stream()
-        .filter(option -> !names.contains(option.split("=", 2)[0]))
-        .forEach(arguments::add);
-    ReviewCommand command = new ReviewCommand();
+  private CommonCommandOptions resolveOptionsFor(Path file) {
+    CommonCommandOptions options = new CommonCommandOptions();
+    CommandSpec fields = CommandSpec.forAnnotatedObject(options);
+    for (OptionSpec typed : parseResult().matchedOptionsSet()) {
+      Optional.ofNullable(fields.findOption(typed.longestName()))
+          .ifPresent(field -> field.setValue(typed.getValue()));
+    }
+    ProjectConfig config =
+        UnixFileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(file));
     try {
-      command.createCommandLine(console).parseArgs(arguments.toArray(String[]::new));
-    } catch (CommandLine.ParameterException e) {
+      SettingsBinder.bind(selectSettings(config.options()), fields);
+    } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, "its project has an invalid setting: " + e.getMessage());
     }
-    return command.commonOptions;
+    return options;
   }
 
   private SinceReference findBaseline(Path directory) {

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -67,9 +68,9 @@ public final class RunCommand extends SyncCommand {
   }
 
   @Override
-  public List<String> readDefaultArguments() {
+  List<OptionSetting> readSettings() {
     try {
-      return super.readDefaultArguments();
+      return super.readSettings();
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.Usage(Message message) && inputFileOption.isEmpty()) {
         throw AsamanException.usage(

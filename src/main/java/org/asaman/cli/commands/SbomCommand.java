@@ -14,7 +14,9 @@ import org.asaman.evidence.OpenVexDocument;
 import org.asaman.evidence.ProjectSbom;
 import org.asaman.evidence.SbomPythonPackage;
 import org.asaman.formats.applock.PackageInstallFilter;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -91,13 +93,11 @@ public final class SbomCommand extends AbstractCliCommand {
     removeBuildOptions("--exclude-newer");
   }
 
-  /// Returns the project's settings that apply to `asaman sbom`, as command-line arguments.
   @Override
-  public List<String> readDefaultArguments() {
-    // Skip the `output` and `python` settings, which are meant for builds. In this command,
-    // `--output` names the SBOM file and `--python` filters its content.
+  List<OptionSetting> readSettings() {
+    // The `python` setting is meant for builds. Here `--python` filters the content.
     return projectLayout.get().settings().options().stream()
-        .filter(argument -> !argument.startsWith("--output=") && !argument.startsWith("--python="))
+        .filter(setting -> setting.key() != SettingKey.PYTHON)
         .toList();
   }
 

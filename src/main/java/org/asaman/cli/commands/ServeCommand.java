@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.cli.terminal.ExitCode;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -139,8 +140,8 @@ public final class ServeCommand extends AbstractCliCommand {
   }
 
   @Override
-  public List<String> readDefaultArguments() {
-    return readOptionsFor(projectFile());
+  List<OptionSetting> readSettings() {
+    return readSettingsFor(projectFile());
   }
 
   /// Returns the first `-r` file, or `pyproject.toml` by default. The server uses the settings of

@@ -55,7 +55,7 @@ public final class StatusCommand extends AbstractCliCommand {
   @Override
   public Integer call() throws InterruptedException {
     reportWriter.prepare(console);
-    SyncCommand sync = parsePlainSync();
+    SyncCommand sync = createPlainSync();
     ProjectLayout layout = sync.projectLayout.get();
     inputFileOption.describeChoice(layout.input()).ifPresent(console::note);
     EmptyRequirementsCheck.run(
@@ -75,17 +75,11 @@ public final class StatusCommand extends AbstractCliCommand {
   }
 
   /// Returns the command `asaman sync FILE`, with the options that the project's settings give it.
-  private SyncCommand parsePlainSync() {
+  private SyncCommand createPlainSync() {
     SyncCommand sync = new SyncCommand();
-    CommandLine parser = sync.createCommandLine(console).setCaseInsensitiveEnumValuesAllowed(true);
+    CommandLine _ = sync.createCommandLine(console);
     sync.inputFileOption.files = inputFileOption.files;
-    // A sync ignores the setting `locked`, and those that only other commands have.
-    parser.parseArgs(
-        sync.readDefaultArguments().stream()
-            .filter(argument ->
-                !argument.equals("--locked")
-                    && parser.getCommandSpec().findOption(argument.replaceFirst("=.*", "")) != null)
-            .toArray(String[]::new));
+    sync.applySettings();
     cacheDirectory.ifPresent(folder -> sync.commonOptions.cacheDirectory = Optional.of(folder));
     sync.commonOptions.quiet = true;
     return sync;

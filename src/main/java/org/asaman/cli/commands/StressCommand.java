@@ -18,6 +18,7 @@ import org.asaman.cli.terminal.CommandHelpFormatter;
 import org.asaman.cli.terminal.ReportFileWriter;
 import org.asaman.cli.terminal.ReproducibilityReportPrinter;
 import org.asaman.evidence.AttestationDirectory;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -88,8 +89,8 @@ public final class StressCommand extends AbstractCliCommand {
   @Mixin RemoteExecutionOptions remoteOptions = new RemoteExecutionOptions();
 
   @Override
-  public List<String> readDefaultArguments() {
-    return inputOptions.readDefaultArguments(true);
+  List<OptionSetting> readSettings() {
+    return inputOptions.readSettings(true);
   }
 
   @Override

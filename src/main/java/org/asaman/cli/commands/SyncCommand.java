@@ -30,6 +30,8 @@ import org.asaman.cli.terminal.SyncUpdatePrinter;
 import org.asaman.evidence.TrustedAttestationFetcher;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
+import org.asaman.formats.config.OptionSetting;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -182,13 +184,12 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
 
   private LongBuildPolicy longBuilds = LongBuildPolicy.ANNOUNCE;
 
-  /// Returns the project's settings as command-line arguments.
   @Override
-  public List<String> readDefaultArguments() {
+  List<OptionSetting> readSettings() {
     console.suggestSyncCommandInHints();
-    // Skip `--output`, because `ProjectLayout.output()` already supplies the configured directory.
+    // Ignore `locked`, because it is the job of a sync to update the build lock.
     return projectLayout.get().settings().options().stream()
-        .filter(argument -> !argument.startsWith("--output="))
+        .filter(setting -> setting.key() != SettingKey.LOCKED)
         .toList();
   }
 
@@ -497,12 +498,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
 
   /// Returns the command line that the user typed, with credentials redacted.
   private List<String> redactCommandLine() {
-    return Stream.concat(
-            Stream.of("asaman"),
-            syncArguments()
-                .filter(argument -> !readDefaultArguments().contains(argument))
-                .map(SecretRedactor::redact))
-        .toList();
+    return Stream.concat(Stream.of("asaman"), syncArguments().map(SecretRedactor::redact)).toList();
   }
 
   static URI parseWheelhouseUrl(String text) {

@@ -37,6 +37,7 @@ import org.asaman.evidence.VerificationAttestationWriter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
@@ -277,7 +278,7 @@ public class VerifyCommand extends AbstractCliCommand {
   /// Returns the project's `[tool.asaman]` settings as command-line arguments, such as
   /// `--python=3.12`.
   @Override
-  public List<String> readDefaultArguments() {
+  List<OptionSetting> readSettings() {
     // Ignore `[tool.asaman.sync]`, which configures local builds and does not apply to published
     // wheels.
     return UnixFileOwnership.readConfigBeside(settingsLookupPath()).options();

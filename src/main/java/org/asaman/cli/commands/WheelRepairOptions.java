@@ -10,6 +10,7 @@ import org.asaman.build.lock.file.BuildLockHeader;
 import org.asaman.build.lock.file.DependencySelectionOptions;
 import org.asaman.build.request.BuildRequest;
 import org.asaman.cli.terminal.CommandHelpFormatter;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.BuildLockPaths;
@@ -57,7 +58,7 @@ final class WheelRepairOptions {
   /// of these options.
   static WheelRepairSettings readPlatSetting(Path input) {
     return new WheelRepairSettings(
-        UnixFileOwnership.readConfigBeside(input).forInput(input).option("--plat"),
+        UnixFileOwnership.readConfigBeside(input).forInput(input).option(SettingKey.PLAT),
         /* strip= */ false);
   }
 

@@ -308,14 +308,17 @@ public final class Console {
     ProblemFormatter.messages(problem).forEach(this::error);
   }
 
-  /// Executes a picocli command on this console's streams, and returns the exit code.
-  public int execute(CommandLine command, String... args) {
+  /// Executes a parsed command on this console's streams, and returns the exit code.
+  public int execute(CommandLine.ParseResult parsed) {
+    CommandLine command = parsed.commandSpec().commandLine();
     // Picocli's help output is trusted, so it is printed without escaping.
     command.setOut(new PrintWriter(out, true, out.charset()));
     command.setErr(new PrintWriter(err, true, err.charset()));
-    int exitCode = command.execute(args);
-    out.flush();
-    err.flush();
-    return exitCode;
+    try {
+      return command.getExecutionStrategy().execute(parsed);
+    } finally {
+      out.flush();
+      err.flush();
+    }
   }
 }

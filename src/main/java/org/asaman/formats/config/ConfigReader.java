@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.evidence.VerifyingKey;
@@ -43,25 +44,15 @@ public record ConfigReader(Path folder) {
   private static final Hint PACKAGE_TABLE_HINT =
       Hint.of("name the table like `packages.lxml` or `packages.\"lxml==5.3.0\"`");
 
-  /// The string-valued command-line options that a settings file may set.
-  ///
-  /// A settings file may be untrusted. Never let it set an option that weakens the sandbox or TLS
-  /// verification. The same applies to [#PATH_OPTIONS] and [#BOOLEAN_OPTIONS].
-  private static final String STRING_OPTIONS =
-      "index-url exclude-newer source-date-epoch build-deps plat toolchain build-tag";
-
-  private static final String PATH_OPTIONS = "output root find-links toolchain-mirror wheels-from";
-  private static final String BOOLEAN_OPTIONS =
-      "no-index no-hash locked repair strip raw keep-sources hermetic";
-
   private static final String TOP_LEVEL_KEYS =
-      String.join(
-          " ",
-          "packages seed allow-binary only-binary remote verify trust sync python timeout guard",
-          "allow-in-archives",
-          STRING_OPTIONS,
-          PATH_OPTIONS,
-          BOOLEAN_OPTIONS);
+      Stream.of(SettingKey.values())
+          .filter(key -> key != SettingKey.NO_HERMETIC && key.type != SettingKey.Type.SPECIAL)
+          .map(SettingKey::key)
+          .collect(
+              Collectors.joining(
+                  " ",
+                  "packages seed allow-binary only-binary remote verify trust sync python timeout guard allow-in-archives ",
+                  ""));
 
   /// The keys of `[tool.asaman]` in `pyproject.toml` that configure the build backend
   /// `asaman.backend`.
@@ -202,28 +193,33 @@ public record ConfigReader(Path folder) {
         table.parseEach("allow-in-archives", PathGlob::new));
   }
 
-  private List<String> parseOptions(TomlTableReader table) {
-    List<String> options = new ArrayList<>();
+  private List<OptionSetting> parseOptions(TomlTableReader table) {
+    List<OptionSetting> options = new ArrayList<>();
     Optional<String> _ =
         table.parseOptional("build-deps", text -> parseChoice(text, List.of("binary", "source")));
     Optional<String> _ = table.parseOptional("build-tag", ConfigReader::validateProjectBuildTag);
-    Stream.of(STRING_OPTIONS.split(" "))
-        .filter(table::has)
-        .forEach(key -> options.add("--" + key + "=" + table.string(key)));
-    Stream.of(PATH_OPTIONS.split(" "))
-        .filter(table::has)
-        .flatMap(key ->
-            table.stringOrStrings(key).stream()
-                .map(text -> "--" + key + "=" + resolveUrlOrPath(text)))
-        .forEach(options::add);
-    Stream.of(BOOLEAN_OPTIONS.split(" "))
-        .filter(table::isTrue)
-        .forEach(key -> options.add("--" + key));
-    if (table.has("hermetic") && !table.isTrue("hermetic")) {
-      options.add("--no-hermetic");
+    for (SettingKey key : SettingKey.values()) {
+      if (table.has(key.key())) {
+        readValues(table, key).forEach(value -> options.add(new OptionSetting(key, value)));
+      }
     }
-    parseTimeout(table).ifPresent(timeout -> options.add("--timeout=" + timeout.toSeconds()));
+    if (table.has("hermetic") && !table.isTrue("hermetic")) {
+      options.add(new OptionSetting(SettingKey.NO_HERMETIC, ""));
+    }
+    parseTimeout(table)
+        .ifPresent(timeout ->
+            options.add(new OptionSetting(SettingKey.TIMEOUT, Long.toString(timeout.toSeconds()))));
     return options;
+  }
+
+  private List<String> readValues(TomlTableReader table, SettingKey key) {
+    return switch (key.type) {
+      case TEXT -> List.of(table.string(key.key()));
+      case LOCATION ->
+          table.stringOrStrings(key.key()).stream().map(this::resolveUrlOrPath).toList();
+      case FLAG -> table.isTrue(key.key()) ? List.of("") : List.of();
+      case SPECIAL -> List.of();
+    };
   }
 
   private static String validateProjectBuildTag(String text) {
@@ -234,7 +230,7 @@ public record ConfigReader(Path folder) {
     return text;
   }
 
-  private static Optional<String> parsePythonOption(TomlTableReader table) {
+  private static Optional<OptionSetting> parsePythonOption(TomlTableReader table) {
     Optional<String> python = table.optionalString("python");
     if (python.isPresent() && !python.get().matches("[A-Za-z0-9.]+")) {
       throw table.error(
@@ -242,7 +238,7 @@ public record ConfigReader(Path folder) {
           "`python` must be the name of a program, not '" + python.get() + "'",
           Hint.of("use a name without a directory, such as `python = \"python3.15\"`"));
     }
-    return python.map("--python="::concat);
+    return python.map(name -> new OptionSetting(SettingKey.PYTHON, name));
   }
 
   /// Returns a URL unchanged, and resolves a path against the folder of the settings file.

@@ -36,13 +36,14 @@ public record ProjectConfig(
     Set<ProjectName> onlyBinary,
     VerificationConfig verify,
     Optional<TrustedBuildersConfig> trust,
-    List<String> options,
+    List<OptionSetting> options,
     Optional<RemoteExecutionConfig> remote,
     List<SyncCommandConfig> syncConfigs,
     boolean usesGuard,
     List<PathGlob> allowInArchives) {
 
-  private static final String AUTO_BUILD_TAG = "--build-tag=auto";
+  private static final OptionSetting AUTO_BUILD_TAG =
+      new OptionSetting(SettingKey.BUILD_TAG, "auto");
 
   public static final ProjectConfig NONE = empty("");
 
@@ -176,7 +177,7 @@ public record ProjectConfig(
   }
 
   public ProjectConfig withAutoBuildTag(boolean enabled) {
-    List<String> newOptions = new ArrayList<>(options);
+    List<OptionSetting> newOptions = new ArrayList<>(options);
     newOptions.remove(AUTO_BUILD_TAG);
     if (enabled) {
       newOptions.add(AUTO_BUILD_TAG);
@@ -184,12 +185,11 @@ public record ProjectConfig(
     return withOptionsAndSyncConfigs(newOptions, syncConfigs);
   }
 
-  /// Returns the configured value of an option such as `--output`. The value of a boolean flag is
-  /// the empty string.
-  public Optional<String> option(String name) {
+  /// Returns the first value of a setting. The value of a flag is the empty string.
+  public Optional<String> option(SettingKey key) {
     return options.stream()
-        .filter(option -> option.equals(name) || option.startsWith(name + "="))
-        .map(option -> option.replaceFirst("[^=]*=?", ""))
+        .filter(option -> option.key() == key)
+        .map(OptionSetting::value)
         .findFirst();
   }
 
@@ -210,11 +210,13 @@ public record ProjectConfig(
   public ProjectConfig forInput(Path input) {
     return findSyncConfig(input)
         .map(syncConfig -> {
-          List<String> newOptions = new ArrayList<>(options);
+          List<OptionSetting> newOptions = new ArrayList<>(options);
           newOptions.removeIf(syncConfig::overrides);
           newOptions.addAll(syncConfig.options());
-          if (newOptions.stream().noneMatch(option -> option.startsWith("--output="))) {
-            newOptions.add("--output=" + ProjectRootFinder.find(input).resolve("wheels"));
+          if (newOptions.stream().noneMatch(option -> option.key() == SettingKey.OUTPUT)) {
+            newOptions.add(
+                new OptionSetting(
+                    SettingKey.OUTPUT, ProjectRootFinder.find(input).resolve("wheels").toString()));
           }
           return withOptionsAndSyncConfigs(newOptions, syncConfigs);
         })
@@ -233,13 +235,13 @@ public record ProjectConfig(
   }
 
   ProjectConfig withOptionsAndSyncConfigs(
-      List<String> newOptions, List<SyncCommandConfig> newSyncConfigs) {
+      List<OptionSetting> newOptions, List<SyncCommandConfig> newSyncConfigs) {
     return copyWith(verify, newOptions, newSyncConfigs);
   }
 
   private ProjectConfig copyWith(
       VerificationConfig newVerify,
-      List<String> newOptions,
+      List<OptionSetting> newOptions,
       List<SyncCommandConfig> newSyncConfigs) {
     return new ProjectConfig(
         file,
@@ -258,7 +260,7 @@ public record ProjectConfig(
 
   /// Returns the folder to which `asaman build` writes its wheels.
   public Path output() {
-    return Path.of(option("--output").orElse("./wheels"));
+    return Path.of(option(SettingKey.OUTPUT).orElse("./wheels"));
   }
 
   /// Returns true if `other` has equivalent `verify` and `trust` tables, so that both

@@ -35,7 +35,7 @@ public record SyncCommandConfig(
     Optional<Boolean> usesGuard,
     long buildRulesRevision,
     List<String> keys,
-    List<String> options) {
+    List<OptionSetting> options) {
 
   /// The default for `build-rules`, which selects a version of asaman's build behavior. Never
   /// change this value: projects that omit the setting would get different wheels.
@@ -45,7 +45,7 @@ public record SyncCommandConfig(
       Path folder,
       TomlTableReader syncTables,
       String name,
-      Function<TomlTableReader, List<String>> optionParser) {
+      Function<TomlTableReader, List<OptionSetting>> optionParser) {
     TomlTableReader table = syncTables.table(name);
     if (!ConfigReader.isSafeRelativePath(name)) {
       throw syncTables.error(
@@ -119,8 +119,7 @@ public record SyncCommandConfig(
   ///
   /// `--python` is overridden only for hermetic builds, which download Python. Other builds still
   /// need that option to select an installed interpreter.
-  boolean overrides(String option) {
-    String key = option.replaceAll("(?s)^--|=.*", "");
-    return keys.contains(key) && (hermetic || !key.equals("python"));
+  boolean overrides(OptionSetting option) {
+    return keys.contains(option.key().key()) && (hermetic || option.key() != SettingKey.PYTHON);
   }
 }

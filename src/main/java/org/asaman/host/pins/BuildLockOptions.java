@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -75,7 +76,7 @@ public record BuildLockOptions(
               table.hermetic()
                   ? HermeticBuildRules.parse(Long.toString(table.buildRulesRevision()))
                   : HermeticBuildRules.FIRST,
-              config.option("--build-deps").equals(Optional.of("source")));
+              config.option(SettingKey.BUILD_DEPS).equals(Optional.of("source")));
       if (Set.copyOf(options.minorVersions()).size() < options.pythons.size()) {
         throw new IllegalArgumentException("`python` lists the same minor version twice");
       }
@@ -127,7 +128,7 @@ public record BuildLockOptions(
   /// Returns the Python version set in `[tool.asaman]`, or an empty list if there is none.
   public static List<String> configuredPython(ProjectConfig config) {
     return config
-        .option("--python")
+        .option(SettingKey.PYTHON)
         .flatMap(program -> PythonVersionName.parseMinorVersion(program).filter(program::endsWith))
         .stream()
         .toList();

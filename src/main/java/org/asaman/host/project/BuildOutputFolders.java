@@ -4,15 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.project.BuildLockPaths;
 /// Recognizes the folders that hold wheels which asaman has built, and finds their project.
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.host.files.UnixFileOwnership;
 
 public final class BuildOutputFolders {
   private BuildOutputFolders() {}
@@ -23,7 +24,7 @@ public final class BuildOutputFolders {
     Path projectFolder = findProjectFolder();
     Optional<String> configuredOutput =
         UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml"))
-            .option("--output");
+            .option(SettingKey.OUTPUT);
     Path output =
         configuredOutput.map(Path::of).orElse(projectFolder.resolve(ProjectConfig.NONE.output()));
     return hasBuildRecords(folder)

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.build.lock.file.DependencySelectionOptions;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
@@ -119,7 +120,7 @@ public record ProjectLayout(
   /// The default folder of the wheels.
   public Path output() {
     return settings
-        .option("--output")
+        .option(SettingKey.OUTPUT)
         .map(Path::of)
         .orElseGet(() ->
             source == ChoiceSource.DERIVED_TABLE

@@ -10,6 +10,7 @@ import org.asaman.build.lock.file.MultiTargetBuildLock;
 import org.asaman.build.plan.ParsedProjectFileCache;
 import org.asaman.build.request.BuildRequest;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.host.pins.BuildLockOptions;
 import org.asaman.host.python.PythonInterpreter;
@@ -31,7 +32,9 @@ public record SavedOptions(
       Supplier<PythonInterpreter> host) {
     DependencySelectionOptions choice = layout.storedChoice();
     boolean noHash =
-        !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();
+        !layout.hasTable()
+            || base.noHash()
+            || layout.settings().option(SettingKey.NO_HASH).isPresent();
     BuildRequest build =
         base.withRequirementsAndSettings(
                 List.of(layout.input()), base.settings().withConfig(layout.settings()))

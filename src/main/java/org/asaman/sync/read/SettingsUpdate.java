@@ -16,6 +16,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -147,7 +148,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     set(
         "build-deps",
         kind.fromSource() ? "source" : "binary",
-        settings.option("--build-deps").orElse("binary"));
+        settings.option(SettingKey.BUILD_DEPS).orElse("binary"));
   }
 
   /// Saves whether the project takes its [DefaultGroups], and the names of its other groups.
@@ -173,16 +174,19 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     if (!request.locked() || !request.layout().hasTable()) {
       Path usual =
           config
-              .option("--output")
+              .option(SettingKey.OUTPUT)
               .map(Path::of)
               .orElse(ProjectRootFinder.find(request.input()).resolve("wheels"));
       set("output", relative(file, request.output()), relative(file, usual));
-      set("no-hash", request.build().noHash(), config.option("--no-hash").isPresent());
+      set("no-hash", request.build().noHash(), config.option(SettingKey.NO_HASH).isPresent());
     }
     set("source-date-epoch", Long.toString(wanted.epoch()), Long.toString(stated.epoch()));
     // A hermetic build always repairs its wheels, so there `plat` needs no `repair`.
     if (!request.kind().hermetic() || wanted.repair().platformTag().isEmpty()) {
-      set("repair", wanted.repair().platform().isPresent(), config.option("--repair").isPresent());
+      set(
+          "repair",
+          wanted.repair().platform().isPresent(),
+          config.option(SettingKey.REPAIR).isPresent());
     }
     set(
         "plat",
@@ -203,11 +207,11 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     }
     // Only a fixed date is replaced. A duration such as `7 days` fails to parse here and stays as
     // it is, because it can never make `asaman verify wheels` fail.
-    root.option("--exclude-newer")
+    root.option(SettingKey.EXCLUDE_NEWER)
         .flatMap(text -> ExceptionTranslator.tryParse(() -> ExcludeNewerCutoff.parse(text)))
         .flatMap(stated -> wanted.cutoff().filter(cutoff -> !cutoff.equals(stated)))
         .ifPresent(cutoff -> limits.put("exclude-newer", cutoff.toSetting()));
-    root.option("--toolchain")
+    root.option(SettingKey.TOOLCHAIN)
         .flatMap(text -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(text)))
         .flatMap(stated -> wanted.toolchain().spec().filter(spec -> !spec.equals(stated)))
         .ifPresent(spec -> limits.put("toolchain", spec.toString()));

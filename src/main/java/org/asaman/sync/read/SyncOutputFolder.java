@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.build.request.BuildRequest;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -167,7 +168,8 @@ public record SyncOutputFolder(
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
     boolean isDefault =
         isSamePath(
-            settings.option("--output").map(Path::of).orElse(root.resolve("wheels")), folder);
+            settings.option(SettingKey.OUTPUT).map(Path::of).orElse(root.resolve("wheels")),
+            folder);
     // Without a table, `--output` is not saved, so recognise the folder by the wheels in it.
     return (isDefault && !verifiedFiles(root).isEmpty())
             || synced.stream()

@@ -13,7 +13,9 @@ import org.asaman.build.lock.file.LockedSettingsTamperCheck;
 import org.asaman.build.request.BuildRequest;
 import org.asaman.build.request.CommandLineIndexOptions;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -40,7 +42,7 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
   private void checkCutoff() {
     SyncRequest request = project.request();
     ProjectConfig settings = request.layout().settings();
-    if (settings.option("--exclude-newer").isPresent()) {
+    if (settings.option(SettingKey.EXCLUDE_NEWER).isPresent()) {
       return;
     }
     PackageManagerBuildConfig installer = project.targets().getFirst().input().installer();
@@ -104,7 +106,10 @@ public record UnsavedOptionCheck(SyncProject project, ProgressListener listener)
   private void checkLocations() {
     BuildRequest build = project.request().build();
     CommandLineIndexOptions index = build.index();
-    List<String> saved = project.request().layout().settings().options();
+    List<String> saved =
+        project.request().layout().settings().options().stream()
+            .map(OptionSetting::toString)
+            .toList();
     List<String> unsaved =
         Stream.of(
                 index.indexUrl().stream().map("--index-url="::concat),

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.build.service.WheelBuildService;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
@@ -42,7 +43,7 @@ record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
         Files.isDirectory(request.output())
             || Files.notExists(request.output(), LinkOption.NOFOLLOW_LINKS);
     boolean commitsWheels =
-        request.layout().settings().option("--wheels-from").isEmpty()
+        request.layout().settings().option(SettingKey.WHEELS_FROM).isEmpty()
             && areCommitted(
                 project.allWheels().stream()
                     .filter(wheel -> project.listed().has(wheel) && !ignored.contains(wheel.file()))

@@ -222,7 +222,7 @@ final class SettingsTables {
                 "build-tag",
                 "Adds a build tag to each wheel's file name, so that one index or directory can hold different builds of the same version.",
                 "only `\"auto\"`",
-                format(config.option("--build-tag"))
+                format(config.option(SettingKey.BUILD_TAG))
                     + "; a first sync with `wheels-from` writes `\"auto\"`"),
             new Row(
                 "guard",

@@ -25,6 +25,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -299,7 +300,9 @@ public final class BuildRecordComparison {
     ProjectConfig config = expected.installer().config();
     BuildSettings.readEpoch(config)
         .ifPresent(epoch -> compare("source-date-epoch", recorded.sourceDateEpoch(), epoch));
-    if (config.option("--build-deps").equals(Optional.of(BuildDepsInstallMode.SOURCE.toString()))
+    if (config
+            .option(SettingKey.BUILD_DEPS)
+            .equals(Optional.of(BuildDepsInstallMode.SOURCE.toString()))
         && recorded.buildRequirements().stream().anyMatch(BuildRecordComparison::isFromIndex)) {
       compare("build-deps", BuildDepsInstallMode.BINARY, BuildDepsInstallMode.SOURCE);
     }
@@ -307,11 +310,13 @@ public final class BuildRecordComparison {
       Optional<String> repairPlatform = recorded.repair().flatMap(BuildRecord.Repair::asked);
       boolean isStripped = recorded.repair().map(BuildRecord.Repair::strip).orElse(false);
       config
-          .option("--repair")
+          .option(SettingKey.REPAIR)
           .ifPresent(_ -> compare("repair", repairPlatform.isPresent(), /* expectedValue= */ true));
-      config.option("--plat").ifPresent(tag -> compare("plat", repairPlatform.orElse(""), tag));
       config
-          .option("--strip")
+          .option(SettingKey.PLAT)
+          .ifPresent(tag -> compare("plat", repairPlatform.orElse(""), tag));
+      config
+          .option(SettingKey.STRIP)
           .ifPresent(_ -> compare("strip", isStripped, /* expectedValue= */ true));
     }
     return List.copyOf(mismatches);

@@ -1,27 +1,19 @@
 package org.asaman.build.plan.buildrecord;
 
-import org.asaman.host.project.WheelWithBuildRecord;
 import java.nio.file.Path;
 /// Derives from a wheel's untrusted build record how to build that wheel again.
 import java.time.DateTimeException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.host.pins.PinnedBuildRequirement;
-import org.asaman.host.pins.MesonWrapArchive;
-import org.asaman.host.pins.PackagePins;
-import org.asaman.host.pins.PinnedToolchain;
-import org.asaman.host.index.DistributionFile;
 import org.asaman.build.plan.PackageBuildPlan;
 import org.asaman.build.plan.PinnedVersionsOrigin;
-import org.asaman.host.packagemanager.PackageManagerBuildConfig;
 import org.asaman.build.request.BuildDepsInstallMode;
 import org.asaman.build.request.BuildSettings;
 import org.asaman.build.source.crates.LockedCrates;
-import org.asaman.host.pins.RegistryCrate;
 import org.asaman.build.source.fetch.SdistFetchRequest;
-import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Hash;
@@ -32,6 +24,15 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelTimes;
+import org.asaman.host.index.DistributionFile;
+import org.asaman.host.packagemanager.PackageManagerBuildConfig;
+import org.asaman.host.pins.MesonWrapArchive;
+import org.asaman.host.pins.PackagePins;
+import org.asaman.host.pins.PinnedBuildRequirement;
+import org.asaman.host.pins.PinnedToolchain;
+import org.asaman.host.pins.RegistryCrate;
+import org.asaman.host.pins.WheelRepairSettings;
+import org.asaman.host.project.WheelWithBuildRecord;
 
 public record RecordedBuild(WheelWithBuildRecord built) {
   /// Returns `built`, or throws if a field of its build record is malformed.
@@ -169,7 +170,10 @@ public record RecordedBuild(WheelWithBuildRecord built) {
                 .filter(_ -> expected.lockedPins().isEmpty())
                 .map(toolchain -> "--toolchain=" + toolchain.spec()))
         .flatMap(Optional::stream)
-        .filter(option -> !expected.installer().config().options().contains(option))
+        .filter(option ->
+            expected.installer().config().options().stream()
+                .map(OptionSetting::toString)
+                .noneMatch(option::equals))
         .toList();
   }
 

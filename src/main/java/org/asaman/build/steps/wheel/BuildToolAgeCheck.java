@@ -14,6 +14,7 @@ import org.asaman.build.source.fetch.SourcePackage;
 import org.asaman.build.toolchain.TargetSystem;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -235,7 +236,7 @@ public record BuildToolAgeCheck(
   /// comes from the settings of uv or pip.
   public static DependencyCooldown projectLimit(
       ProjectConfig config, DependencyCooldown installerLimit) {
-    Optional<String> setting = config.option("--exclude-newer");
+    Optional<String> setting = config.option(SettingKey.EXCLUDE_NEWER);
     return ExceptionTranslator.parse(
         () -> setting.map(BuildToolAgeCheck::parseExcludeNewer).orElse(installerLimit),
         reason ->
