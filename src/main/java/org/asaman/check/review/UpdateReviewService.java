@@ -27,7 +27,6 @@ import org.asaman.check.result.UnreviewedFile;
 import org.asaman.check.result.UpdateCheckResult;
 import org.asaman.check.result.VerificationScope;
 import org.asaman.check.result.WheelVerificationResult;
-import org.asaman.check.result.policy.VerificationPolicy;
 import org.asaman.check.result.policy.VerificationRunResult;
 import org.asaman.check.result.policy.WheelVerificationVerdict;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -44,8 +43,9 @@ public final class UpdateReviewService {
   /// to several lock files.
   private final Map<List<?>, PublishedUpdateCheck.CheckedRelease> checkedReleases = new HashMap<>();
 
-  /// The result of one [#review] call.
-  public record Review(VerificationRunResult verification, VerifyTargets targets) {}
+  /// What one [#review] call has seen. No policy has judged it yet.
+  public record Review(
+      List<WheelVerificationResult> results, VerificationScope scope, VerifyTargets targets) {}
 
   /// Checks each release that was added to the lock files since an earlier revision, such as the
   /// base of a pull request.
@@ -57,7 +57,6 @@ public final class UpdateReviewService {
       VerifyTargets lockFiles,
       CheckSession session,
       UpdateCheckRunner updateCheck,
-      VerificationPolicy policy,
       boolean checksAllPlatforms,
       Set<Path> locksOfChangedManifests)
       throws InterruptedException {
@@ -98,7 +97,7 @@ public final class UpdateReviewService {
           describeScope(targets, session.python(), releases)
               .withUnreviewedFiles(unreviewed)
               .withChanges(targets.difference().orElseThrow().listChanges());
-      return new Review(policy.evaluate(results, scope), targets);
+      return new Review(List.copyOf(results), scope, targets);
     }
   }
 

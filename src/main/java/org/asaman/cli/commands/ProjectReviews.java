@@ -26,7 +26,7 @@ record ProjectReviews(List<ProjectReview> projects) {
     }
 
     VerificationRunResult evaluate() {
-      return readPolicies().evaluate(review.verification());
+      return readPolicies().evaluate(review.results(), review.scope());
     }
   }
 
@@ -48,15 +48,17 @@ record ProjectReviews(List<ProjectReview> projects) {
   /// Returns the lock files to pass to the `asaman diff` command that the report suggests. They are
   /// the files of the project that contains the update, because other projects may use other
   /// indexes.
-  List<Path> findFilesToDiff(VerificationRunResult verification) {
-    Optional<WheelVerificationResult> update =
-        VerificationReport.of(verification).findUpdateToDiff();
-    return projects.stream()
-        .map(ProjectReview::review)
-        .filter(review -> update.filter(review.verification().results()::contains).isPresent())
-        .findFirst()
-        .map(review -> review.targets().dependencyFiles())
-        .orElse(List.of());
+  ///
+  /// @param evaluations the result of [#evaluate]
+  List<Path> findFilesToDiff(
+      List<VerificationRunResult> evaluations, VerificationRunResult merged) {
+    Optional<WheelVerificationResult> update = VerificationReport.of(merged).findUpdateToDiff();
+    for (int i = 0; i < projects.size(); i++) {
+      if (update.filter(evaluations.get(i).results()::contains).isPresent()) {
+        return projects.get(i).review().targets().dependencyFiles();
+      }
+    }
+    return List.of();
   }
 
   /// Returns the `asaman-accepted.toml` of the first project in which `wheel` fails the review.

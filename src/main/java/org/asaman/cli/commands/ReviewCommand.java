@@ -279,7 +279,7 @@ public final class ReviewCommand extends AbstractCliCommand {
             Optional.empty(),
             /* isSynced= */ false,
             wheel -> reviews.findAcceptedFindingsFile(evaluations, wheel),
-            repeatableArguments().forDiff(reviews.findFilesToDiff(verification)));
+            repeatableArguments().forDiff(reviews.findFilesToDiff(evaluations, verification)));
     VerificationReport report =
         VerificationReport.ofReview(verification, config.settingsFile(), command);
     reportPrinter.print(report, console, commonOptions);
@@ -337,10 +337,6 @@ public final class ReviewCommand extends AbstractCliCommand {
                 .withFlagIf(BooleanVerificationSetting.STRICT, strict));
     BuildRequest request =
         options.createRequest(targets.dependencyFiles(), RemoteServerOptions.NONE);
-    VerificationPolicy sharedPolicy =
-        AcceptedFindingsStore.read(targets, file, policy)
-            .createProjectPolicies(targets)
-            .createSharedPolicy();
     CheckFactory checks = new CheckFactory(engine, request, listener);
     try (WheelBuildService.RebuildSession session =
         engine.openRebuildSession(
@@ -352,9 +348,7 @@ public final class ReviewCommand extends AbstractCliCommand {
           service.review(
               targets,
               checks.createSession(session),
-              checks.createUpdateCheck(
-                  session.index(), /* builders= */ List::of, sharedPolicy.config()),
-              sharedPolicy,
+              checks.createUpdateCheck(session.index(), /* builders= */ List::of, policy.config()),
               allPlatforms,
               changes.locksOfChangedManifests()),
           policy);

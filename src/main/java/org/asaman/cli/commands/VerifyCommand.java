@@ -22,6 +22,7 @@ import org.asaman.check.input.SinceReference;
 import org.asaman.check.input.VerifyCommandArgumentParser;
 import org.asaman.check.input.VerifyTargets;
 import org.asaman.check.input.venv.VirtualEnvironment;
+import org.asaman.check.result.VerificationScope;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.check.result.policy.ObsoleteAllowlistEntry;
 import org.asaman.check.result.policy.VerificationPolicy;
@@ -319,7 +320,7 @@ public class VerifyCommand extends AbstractCliCommand {
     if (!quick) {
       machineCodeOption.checkEnabledIfRequired(plan.options().policy());
     }
-    WheelVerificationService.ResultWithTargets result =
+    ResultWithTargets result =
         runWithBuildService(commonOptions, (service, progress) -> verify(plan, service, progress));
     recipeDirectory.ifPresent(directory -> writeRecipes(result.verification(), directory));
     VerificationRunResult verification =
@@ -553,7 +554,10 @@ public class VerifyCommand extends AbstractCliCommand {
     }
   }
 
-  private WheelVerificationService.ResultWithTargets verify(
+  /// The verdicts of a run, together with the files and releases that it has verified.
+  private record ResultWithTargets(VerificationRunResult verification, VerifyTargets targets) {}
+
+  private ResultWithTargets verify(
       VerificationPlan plan, WheelBuildService service, ProgressDisplay progress)
       throws InterruptedException {
     VerifyTargets selectedTargets = plan.targets();
@@ -567,12 +571,11 @@ public class VerifyCommand extends AbstractCliCommand {
             plan.options(),
             quick && acceptOptions.enabled ? progress::onEventQuietly : listener);
     if (plan.localWheels().isPresent()) {
-      return new WheelVerificationService.ResultWithTargets(
+      return new ResultWithTargets(
           adaptHints(
               verifier.compareVenvWithWheelhouse(
                   selectedTargets.environments().getFirst(), plan.localWheels().get())),
-          selectedTargets,
-          List.of());
+          selectedTargets);
     }
     if (targets.isEmpty() || (isForAudit() && !hasSyncOutputDirectory())) {
       noteOwnWheelsAreSkipped(selectedTargets.dependencyFiles(), progress);
@@ -580,31 +583,30 @@ public class VerifyCommand extends AbstractCliCommand {
     ProjectVerifier.Result projectResult =
         new ProjectVerifier(service, plan.options(), plan.baseline(), listener)
             .run(listOutputDirectories(), selectedTargets);
-    WheelVerificationService.ResultWithTargets verifierResult =
+    WheelVerificationService.Findings findings =
         verifier.verify(projectResult.targets(), projectResult.synced());
-    VerifyTargets resolvedTargets = verifierResult.targets();
-    VerificationRunResult run = verifierResult.verification();
+    VerifyTargets resolvedTargets = findings.targets();
+    VerificationScope scope = findings.scope();
     if (bundle.isPresent()) {
       SkippedOnlineChecks skipped = listener.result(bundle.get());
-      run =
-          run.withCoverage(
-              run.coverage()
-                  .withOffline(bundleHash.isPresent() ? skipped.withKnownHash() : skipped));
+      scope = scope.withOffline(bundleHash.isPresent() ? skipped.withKnownHash() : skipped);
     }
     VerificationRunResult finalResult =
-        plan.acceptedFindings().createProjectPolicies(resolvedTargets).evaluate(adaptHints(run));
+        adaptHints(
+            plan.acceptedFindings()
+                .createProjectPolicies(resolvedTargets)
+                .evaluate(findings.results(), scope));
     exportResults(
         service,
         progress,
         finalResult,
         new VerificationAttestationWriter(
-            verifierResult.comparisons(),
+            findings.results(),
             projectResult.synced().locallyBuiltWheels(resolvedTargets),
             service.store()),
         plan.config(),
         plan.key());
-    return new WheelVerificationService.ResultWithTargets(
-        finalResult, resolvedTargets, verifierResult.comparisons());
+    return new ResultWithTargets(finalResult, resolvedTargets);
   }
 
   private void noteOwnWheelsAreSkipped(List<Path> dependencyFiles, ProgressDisplay progress) {
@@ -637,8 +639,7 @@ public class VerifyCommand extends AbstractCliCommand {
 
   /// Lets the user accept findings, and returns an updated result in which the accepted findings no
   /// longer count as failures.
-  private VerificationRunResult acceptFindings(
-      VerificationPlan plan, WheelVerificationService.ResultWithTargets result) {
+  private VerificationRunResult acceptFindings(VerificationPlan plan, ResultWithTargets result) {
     VerifyTargets resolvedTargets = result.targets();
     acceptOptions.updateAcceptedFindings(
         plan.acceptedFindings().createProjectPolicies(resolvedTargets),
@@ -647,7 +648,7 @@ public class VerifyCommand extends AbstractCliCommand {
     VerificationRunResult verification =
         AcceptedFindingsStore.read(resolvedTargets, plan.projectFile(), plan.options().policy())
             .createProjectPolicies(resolvedTargets)
-            .evaluate(result.verification());
+            .evaluate(result.verification().results(), result.verification().coverage());
     VerificationFixSuggester.createWarnings(createReport(plan, verification, List.of()))
         .forEach(console::warning);
     return verification;

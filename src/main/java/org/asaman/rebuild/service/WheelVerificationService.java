@@ -72,20 +72,15 @@ import org.asaman.rebuild.service.WheelVerificationPipeline.CheckMode;
 public record WheelVerificationService(
     WheelBuildService buildService, VerifyOptions options, ProgressListener listener) {
 
-  /// The results of a verification run, together with the files and releases that were verified.
-  ///
-  /// @param comparisons the results as the checks found them, before `--strict` turned any minor
-  ///   finding into a failure
-  public record ResultWithTargets(
-      VerificationRunResult verification,
-      VerifyTargets targets,
-      List<WheelVerificationResult> comparisons) {}
+  /// What a verification run has seen, together with the files and releases that it has read. No
+  /// policy has judged it yet.
+  public record Findings(
+      List<WheelVerificationResult> results, VerificationScope scope, VerifyTargets targets) {}
 
-  /// Verifies the requested files and packages, and returns their results with a pass or fail
-  /// decision for each.
+  /// Verifies the requested files and packages.
   ///
   /// @param syncOutput the wheels from `asaman sync` to verify in addition to `targets`
-  public ResultWithTargets verify(VerifyTargets targets, SyncOutputValidationResult syncOutput)
+  public Findings verify(VerifyTargets targets, SyncOutputValidationResult syncOutput)
       throws InterruptedException {
     targets.wheelsWithRecords().forEach(RecordedBuild::requireValid);
     validateOptions(targets, syncOutput);
@@ -178,8 +173,7 @@ public record WheelVerificationService(
                     && result.repositoryCheck().isEmpty())) {
       coverage = coverage.withNothingVerified();
     }
-    return new ResultWithTargets(
-        options.policy().evaluate(comparisons, coverage), targets, comparisons);
+    return new Findings(comparisons, coverage, targets);
   }
 
   private UpdateCheckRunner createUpdateCheck(WheelBuildService.RebuildSession session) {

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.asaman.check.result.VerificationScope;
+import org.asaman.check.result.VerificationStrictness;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.requirements.ProjectName;
@@ -59,9 +61,12 @@ public record MultiProjectVerificationPolicy(
         .file();
   }
 
-  public VerificationRunResult evaluate(VerificationRunResult run) {
+  public VerificationRunResult evaluate(
+      List<WheelVerificationResult> results, VerificationScope scope) {
     return new VerificationRunResult(
-        run.results().stream().map(this::evaluate).toList(), run.coverage(), run.isStrict());
+        results.stream().map(this::evaluate).toList(),
+        scope,
+        policy.strictness() == VerificationStrictness.STRICT);
   }
 
   private WheelVerificationVerdict evaluate(WheelVerificationResult wheel) {

@@ -38,10 +38,6 @@ public record VerificationRunResult(
     return coverage.observations().map(seen -> Gate.decideInput(seen, isStrict));
   }
 
-  public VerificationRunResult withCoverage(VerificationScope newCoverage) {
-    return new VerificationRunResult(evaluatedWheels, newCoverage, isStrict);
-  }
-
   public List<WheelVerificationResult> results() {
     return evaluatedWheels.stream().map(WheelVerificationVerdict::result).toList();
   }
