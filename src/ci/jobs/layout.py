@@ -1,7 +1,7 @@
 """Finds a project's lock files, generated files and wheel directories.
 
 It reads only the committed settings. So the jobs that hold a secret need neither asaman nor a build job's word on which files to touch.
-The names of the generated files must agree with `BuildLockFile.pathFor`, `OutputFormat.nameFor` and `OutputFormat.productionFileOf`.
+The names of the generated files must agree with `BuildLockPaths.pathFor`, `OutputFormat.nameFor` and `OutputFormat.productionFileOf`.
 """
 
 import importlib

@@ -49,6 +49,7 @@ import org.asaman.gate.Verdict;
 import org.asaman.gate.Waiver;
 import org.asaman.gate.facts.WheelMatchLevel;
 import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.project.DependencyFileCache;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,7 +208,11 @@ class ArchitectureTest {
         .resideInAnyPackage(EXECUTION_PACKAGES)
         .should()
         .dependOnClassesThat()
-        .belongToAnyOf(BuildPlanner.class, ParsedProjectFileCache.class, DependencyFileReader.class)
+        .belongToAnyOf(
+            BuildPlanner.class,
+            ParsedProjectFileCache.class,
+            DependencyFileCache.class,
+            DependencyFileReader.class)
         .orShould()
         .callMethod(BuildLockFile.class, "read", Path.class)
         .orShould()

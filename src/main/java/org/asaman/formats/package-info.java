@@ -1,4 +1,4 @@
-/// Reads and writes file formats. This layer starts no program and uses no network, and it treats
+/// Reads and writes file formats. This code starts no program and uses no network, and it treats
 /// all input as untrusted.
 ///
 /// Start at [org.asaman.formats.applock.DependencyFileReader].

@@ -1,12 +1,6 @@
 package org.asaman.gate;
 
 import java.util.Optional;
-/// What the gate must know about a wheel to tell whether a [Waiver] applies to it.
-///
-/// @param isOwnBuild whether the user has built the wheel, and no index publishes it
-/// @param matchesSdist whether the wheel has nothing but the content of its sdist
-/// @param lastVersionWithSdist the package's newest release with an sdist, if this one has none
-/// @param update the names of the update that the wheel belongs to, if it belongs to one
 import org.asaman.formats.config.AcceptedFinding.LockedRelease;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Version;
@@ -15,6 +9,12 @@ import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.Observation;
 import org.asaman.gate.facts.UpdateIdentity;
 
+/// What the gate must know about a wheel to tell whether a [Waiver] applies to it.
+///
+/// @param isOwnBuild whether the user has built the wheel, and no index publishes it
+/// @param matchesSdist whether the wheel has nothing but the content of its sdist
+/// @param lastVersionWithSdist the package's newest release with an sdist, if this one has none
+/// @param update the names of the update that the wheel belongs to, if it belongs to one
 public record JudgedWheel(
     DistributionFileId file,
     boolean isOwnBuild,

@@ -1,13 +1,13 @@
 package org.asaman.sync;
 
 import java.util.List;
-/// Compares the published wheels that a sync has downloaded with their sdists, as `asaman verify
-/// wheels` does. The command line supplies it.
-import org.asaman.formats.config.ProjectConfig;
-import org.asaman.rebuild.service.WheelsFromAsamanSync;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.check.result.policy.VerificationPolicy;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.rebuild.service.WheelsFromAsamanSync;
 
+/// Compares the published wheels that a sync has downloaded with their sdists, as `asaman verify
+/// wheels` does. The command line supplies it.
 public interface PublishedWheelChecker {
   /// Returns a result for each published wheel.
   ///

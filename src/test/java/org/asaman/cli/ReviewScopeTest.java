@@ -401,6 +401,19 @@ class ReviewScopeTest extends ReviewWithoutSettingsTestBase {
   }
 
   @Test
+  void typedOptionReplacesTheSettingOfEveryProject() throws Exception {
+    write("asaman.toml", "index-url = '" + url(company) + "'\n");
+    write("requirements.txt", publish(company, "root", "1.0").pin());
+    write("api/asaman.toml", "index-url = 'http://127.0.0.1:9/'\n");
+    write("api/requirements.txt", publish(company, "acme", "1.0").pin());
+    project.commit();
+    write("api/requirements.txt", publish(company, "acme", "1.1").pin());
+
+    assertThat(runReview().exitCode()).isNotZero();
+    assertExitCode(0, runReview("--index-url=" + url(company)), "1.0 -> 1.1");
+  }
+
+  @Test
   void stopsAPackageThatChangesItsIndexUntilThatIsAccepted() throws Exception {
     String option = "--extra-index-url " + url(company) + "\n";
     write("requirements.txt", option + publish(company, "acme", "0.8").pin());

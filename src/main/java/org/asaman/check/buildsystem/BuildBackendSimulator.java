@@ -6,7 +6,6 @@ import org.asaman.formats.problem.Hint;
 
 /// Predicts the wheel that a build backend such as hatchling would produce, by reading the
 /// project's settings instead of running a build.
-
 interface BuildBackendSimulator {
   /// Simulates a wheel build.
   ///

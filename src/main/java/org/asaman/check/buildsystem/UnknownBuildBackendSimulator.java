@@ -6,7 +6,6 @@ import org.asaman.formats.problem.Hint;
 
 /// Predicts the wheel contents of a project whose build backend asaman does not recognize. Looks
 /// for packages in the usual locations, such as `src`.
-
 final class UnknownBuildBackendSimulator implements BuildBackendSimulator {
   static final String BACKEND_NAME = "unknown";
 

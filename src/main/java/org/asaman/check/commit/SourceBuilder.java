@@ -1,14 +1,14 @@
 package org.asaman.check.commit;
 
-import org.asaman.host.index.DistributionFile;
-import org.asaman.host.git.GitCommitTree;
+import org.asaman.check.compare.filetree.CommitFileTree;
+import org.asaman.check.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.check.compare.filetree.CommitFileTree;
+import org.asaman.host.git.GitCommitTree;
+import org.asaman.host.index.DistributionFile;
+
 /// Builds sources with one Python, for a check that cannot explain a file otherwise. A run that
 /// builds nothing has none.
-import org.asaman.check.compare.filetree.SdistOrWheelWithGitBlobIds;
-
 public interface SourceBuilder {
   /// A wheel in the cache.
   record Wheel(String fileName, Digest digest) {}

@@ -1,4 +1,5 @@
-/// The results and findings of a verification, as immutable values.
+/// The results of a verification, as immutable values. Those that the gate reads are in
+/// `gate/facts`.
 ///
 /// Start at [WheelVerificationResult].
 ///

@@ -20,7 +20,7 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.index.DistributionFile;
 
 /// Downloads a wheel or sdist that was added to a lock file, and creates the [PackageUpdate] that
-/// [UpdateCheck] takes as input.
+/// `UpdateCheck` takes as input.
 ///
 /// @param replaced the package's entry in the previous lock file, if it had one
 record PublishedUpdateFactory(

@@ -37,7 +37,7 @@ import org.asaman.host.project.DependencyFileCache;
 import org.asaman.host.python.PythonInterpreter;
 
 /// The entry point of `asaman review`. Compares each release that was added to a lock file with its
-/// sdist, and runs the [UpdateCheck] on it. Builds nothing.
+/// sdist, and runs the `UpdateCheck` on it. Builds nothing.
 public final class UpdateReviewService {
   /// Caches the results of earlier [#review] calls, because one change often adds the same release
   /// to several lock files.

@@ -104,8 +104,12 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
   }
 
   RepeatableVerifyArguments repeatableArguments() {
-    return new RepeatableVerifyArguments(
-        formatMatchedOptions(), settings.stream().map(OptionSetting::toString).toList());
+    return new RepeatableVerifyArguments(formatMatchedOptions(), describeSettings());
+  }
+
+  /// Returns the settings as a user would type them, such as `--python=3.12`.
+  List<String> describeSettings() {
+    return settings.stream().map(OptionSetting::toString).toList();
   }
 
   protected static void createDirectory(Path directory, Hint hint) {

@@ -85,10 +85,13 @@ public final class BundleCommand extends AbstractCliCommand {
         .filter(ProjectLayout::isManaged);
   }
 
-  /// Whether the user typed an option that selects a target or packages. Settings do not count.
+  /// Whether the user typed an option that selects a target or packages. One that repeats a setting
+  /// does not count.
   private boolean hasSelectingOption() {
     return parseResult().originalArgs().stream()
-        .anyMatch(argument -> SELECTING_OPTIONS.contains(argument.replaceFirst("=.*", "")));
+        .anyMatch(argument ->
+            SELECTING_OPTIONS.contains(argument.replaceFirst("=.*", ""))
+                && !describeSettings().contains(argument));
   }
 
   /// Throws if the file that another command got with `--bundle` does not exist.

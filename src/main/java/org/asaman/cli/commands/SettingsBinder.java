@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import org.asaman.build.request.BuildDepsInstallMode;
 import org.asaman.formats.config.OptionSetting;
 import picocli.CommandLine.Model.CommandSpec;
-/// Gives the fields of options the values of a project's settings.
 import picocli.CommandLine.Model.OptionSpec;
 
+/// Gives the fields of options the values of a project's settings.
 final class SettingsBinder {
   private SettingsBinder() {}
 

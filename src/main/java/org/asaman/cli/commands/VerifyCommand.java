@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.build.plan.buildrecord.RecordedBuild;
 import org.asaman.build.request.RemoteServerOptions;
 import org.asaman.build.service.WheelBuildService;
 import org.asaman.check.input.AvailableWheelInventory;
@@ -276,8 +277,6 @@ public class VerifyCommand extends AbstractCliCommand {
         .orElse(Path.of("pyproject.toml"));
   }
 
-  /// Returns the project's `[tool.asaman]` settings as command-line arguments, such as
-  /// `--python=3.12`.
   @Override
   List<OptionSetting> readSettings() {
     // Ignore `[tool.asaman.sync]`, which configures local builds and does not apply to published
@@ -685,9 +684,12 @@ public class VerifyCommand extends AbstractCliCommand {
   }
 
   private VerifyTargets parseTargets() {
-    return targets.isEmpty()
-        ? VerifyCommandArgumentParser.findProjectTargets(Path.of(""))
-        : VerifyCommandArgumentParser.parse(listTargetsExceptSyncOutputs(), System.in);
+    VerifyTargets parsed =
+        targets.isEmpty()
+            ? VerifyCommandArgumentParser.findProjectTargets(Path.of(""))
+            : VerifyCommandArgumentParser.parse(listTargetsExceptSyncOutputs(), System.in);
+    parsed.wheelsWithRecords().forEach(RecordedBuild::requireValid);
+    return parsed;
   }
 
   private AvailableWheelInventory scanLocalWheels(VerifyTargets selectedTargets) {

@@ -6,7 +6,6 @@ import java.util.Locale;
 ///
 /// A settings file may be untrusted. Never add an option that weakens the sandbox or TLS
 /// verification.
-
 public enum SettingKey {
   INDEX_URL(Type.TEXT),
   EXCLUDE_NEWER(Type.TEXT),

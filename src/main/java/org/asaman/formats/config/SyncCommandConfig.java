@@ -21,7 +21,6 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param inBuildOrder true if the `pythons` list is already sorted in build order
 /// @param keys the TOML keys that this table sets; they override `[tool.asaman]`
 /// @param options defaults for command-line options, such as `--output=wheels`
-
 public record SyncCommandConfig(
     String name,
     Path input,

@@ -1,13 +1,13 @@
 package org.asaman.formats.project;
 
 import java.nio.file.Files;
-/// Locates build lock files. A build lock is stored next to its input: `requirements.build.toml`
-/// for `requirements.txt`, and `uv.lock.build.toml` for `uv.lock`.
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+/// Locates build lock files. A build lock is stored next to its input: `requirements.build.toml`
+/// for `requirements.txt`, and `uv.lock.build.toml` for `uv.lock`.
 public final class BuildLockPaths {
   private static final String SUFFIX = ".build.toml";
 

@@ -4,7 +4,6 @@ import org.asaman.formats.wheel.FileKind;
 
 /// How dangerous a tampered file would be, judged by when the file can run. The constants are
 /// ordered from most to least dangerous.
-
 public enum FileExecutionRisk {
   /// The highest risk, for example a `.pth` file, which Python runs at every startup. A changed
   /// requirement or entry point has the same risk.

@@ -3,9 +3,9 @@ package org.asaman.host.pins;
 import java.util.List;
 import java.util.Map;
 import org.asaman.formats.project.GitMergeConflictParser;
-/// Recognizes a hermetic build lock without reading it as a lock.
 import org.asaman.formats.toml.TomlTableReader;
 
+/// Recognizes a hermetic build lock without reading it as a lock.
 public final class HermeticLockDetector {
   private HermeticLockDetector() {}
 

@@ -8,7 +8,6 @@ import org.asaman.formats.config.PythonVersionName;
 /// tools for each such pair.
 ///
 /// @param python the minor version, such as `3.14` or `3.14t`
-
 public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
   /// Creates a target from a Python version and a platform name such as `linux-aarch64`.
   ///

@@ -10,11 +10,11 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.project.BuildLockPaths;
-/// Recognizes the folders that hold wheels which asaman has built, and finds their project.
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.host.files.UnixFileOwnership;
 
+/// Recognizes the folders that hold wheels which asaman has built, and finds their project.
 public final class BuildOutputFolders {
   private BuildOutputFolders() {}
 

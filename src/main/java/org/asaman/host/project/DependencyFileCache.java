@@ -1,8 +1,6 @@
 package org.asaman.host.project;
 
 import java.nio.file.Files;
-/// Keeps parsed requirements files, lock files and settings, so that one command parses each file
-/// only once.
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +31,8 @@ import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.host.packagemanager.PackageManagerBuildConfig;
 import org.asaman.host.packagemanager.PipAndUvSettingsReader;
 
+/// Keeps parsed requirements files, lock files and settings, so that one command parses each file
+/// only once.
 public class DependencyFileCache {
   private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles =
       new ComputeOnceMap<>();

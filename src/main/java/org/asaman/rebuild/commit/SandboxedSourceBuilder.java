@@ -1,21 +1,21 @@
 package org.asaman.rebuild.commit;
 
-import org.asaman.check.commit.SourceBuilder;
-import org.asaman.check.commit.ReleaseToCommitDifferenceCollector;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
-import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
-import org.asaman.host.index.DistributionFile;
 import org.asaman.build.source.fetch.SourcePackage;
-import org.asaman.host.git.GitCommitTree;
+import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
+import org.asaman.check.commit.ReleaseToCommitDifferenceCollector;
+import org.asaman.check.commit.SourceBuilder;
+import org.asaman.check.compare.filetree.CommitFileTree;
+import org.asaman.check.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.check.compare.filetree.CommitFileTree;
-/// The [SourceBuilder] that runs the build engine.
-import org.asaman.check.compare.filetree.SdistOrWheelWithGitBlobIds;
+import org.asaman.host.git.GitCommitTree;
+import org.asaman.host.index.DistributionFile;
 
+/// The [SourceBuilder] that runs the build engine.
 public record SandboxedSourceBuilder(PublishedWheelRebuilder rebuilder, ProjectConfig config)
     implements SourceBuilder {
   public static List<SourceBuilder> listFor(

@@ -13,7 +13,6 @@ import org.asaman.host.platform.LinuxTargetPlatform;
 import org.asaman.host.sdist.CargoFilePaths;
 
 /// Makes a build compile the way its publisher did.
-
 record CompilerImitator(RebuildCompilerSettings settings) {
   /// Returns a copy of `buildConfiguration` with the compiler settings added.
   ///

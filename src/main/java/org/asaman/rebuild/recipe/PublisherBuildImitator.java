@@ -1,7 +1,6 @@
 package org.asaman.rebuild.recipe;
 
 import java.time.Instant;
-/// Builds a wheel the way its publisher did.
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -9,14 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
 import org.asaman.build.buildenv.BuildVariant;
-import org.asaman.host.pins.PackagePins;
 import org.asaman.build.source.fetch.SourcePackage;
-import org.asaman.host.sdist.SdistFileListing;
+import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
 import org.asaman.check.result.recipe.PublisherBuildSettings;
 import org.asaman.check.result.recipe.RebuildCompilerSettings;
+import org.asaman.host.pins.PackagePins;
+import org.asaman.host.sdist.SdistFileListing;
 
+/// Builds a wheel the way its publisher did.
 public record PublisherBuildImitator(PublisherBuildSettings settings) {
   /// The permission bits that Python reports for most files on Windows.
   private static final int WINDOWS_FILE_MODE = 0666;

@@ -2,19 +2,19 @@ package org.asaman.rebuild.recipe;
 
 import java.nio.file.Path;
 import java.time.Instant;
-/// Builds a wheel from a recipe.
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
-import org.asaman.host.pins.PackagePins;
 import org.asaman.build.source.fetch.SourcePackage;
-import org.asaman.host.sdist.SdistFileListing;
-import org.asaman.host.pins.WheelRepairSettings;
+import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
 import org.asaman.check.result.recipe.HermeticRebuildSettings;
 import org.asaman.check.result.recipe.RebuildRecipe;
 import org.asaman.check.result.recipe.RebuiltWheelInfo;
+import org.asaman.host.pins.PackagePins;
+import org.asaman.host.pins.WheelRepairSettings;
+import org.asaman.host.sdist.SdistFileListing;
 
+/// Builds a wheel from a recipe.
 public record RecipeBuilder(RebuildRecipe recipe) {
   /// Builds a wheel from `source` with the recipe's settings and the given build dependencies.
   ///

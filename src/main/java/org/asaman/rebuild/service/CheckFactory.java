@@ -1,18 +1,18 @@
 package org.asaman.rebuild.service;
 
-import org.asaman.check.review.UpdateCheckRunner;
 import java.util.List;
 import java.util.function.Supplier;
-import org.asaman.host.event.ProgressListener;
-import org.asaman.host.concurrent.Lazy;
-import org.asaman.host.index.PackageIndexClient;
 import org.asaman.build.request.BuildRequest;
-/// Connects the checks, which know no builder, to the build engine.
 import org.asaman.build.service.WheelBuildService;
-import org.asaman.formats.config.VerificationConfig;
 import org.asaman.check.commit.SourceBuilder;
 import org.asaman.check.input.CheckSession;
+import org.asaman.check.review.UpdateCheckRunner;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.host.concurrent.Lazy;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.index.PackageIndexClient;
 
+/// Connects the checks, which know no builder, to the build engine.
 public record CheckFactory(
     WheelBuildService engine, BuildRequest request, ProgressListener listener) {
   public CheckSession createSession(WheelBuildService.RebuildSession session) {

@@ -1,20 +1,20 @@
 package org.asaman.rebuild.service;
 
 import java.util.Optional;
-/// The signed results of the third-party builders that the user trusts.
 import java.util.function.Consumer;
-import org.asaman.host.event.ProgressListener;
-import org.asaman.host.cache.DiskCacheStore;
-import org.asaman.host.index.PackageIndexClient;
 import org.asaman.build.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.TrustedBuildersConfig;
-import org.asaman.formats.digest.Digest;
 import org.asaman.check.input.WheelToVerify;
 import org.asaman.check.result.TrustedBuilderResults;
 import org.asaman.check.result.VerificationStrictness;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.formats.digest.Digest;
 import org.asaman.gate.facts.WheelMatchLevel;
+import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.event.ProgressListener;
+import org.asaman.host.index.PackageIndexClient;
 
+/// The signed results of the third-party builders that the user trusts.
 public interface TrustedBuilders {
   /// Prepares to ask the builders of a project's settings. The command line supplies it.
   interface Connector {

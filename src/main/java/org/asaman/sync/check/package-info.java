@@ -1,5 +1,5 @@
 /// Lists all checks of a wheel, and implements the checks that need the plan of a sync or the rules
-/// of the `proof` layer.
+/// of the folder `check`.
 ///
 /// Start at [WheelChecks]. [PublishedWheelCheck] opens a built and a published wheel as two
 /// [ComparedWheel]s. [WheelFileComparer] and [WheelMetadataComparer] list their differences, and

@@ -3,18 +3,18 @@ package org.asaman.build.execution.remote;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-/// A connection to a server that either runs builds on its workers or only caches their results.
 import java.util.function.Consumer;
 import org.asaman.build.execution.action.BuildAction;
 import org.asaman.build.execution.action.BuildActionExecutor;
 import org.asaman.build.execution.action.BuildActionResult;
 import org.asaman.build.execution.sandbox.RootfsDirectory;
 import org.asaman.build.execution.sandbox.SystemToolchain;
+import org.asaman.formats.problem.Message;
 import org.asaman.host.cache.CachePolicy;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.python.PythonLdLibraryPath;
-import org.asaman.formats.problem.Message;
 
+/// A connection to a server that either runs builds on its workers or only caches their results.
 public interface BuildServer extends AutoCloseable {
   /// Connects to a server and checks its capabilities. The command line supplies it.
   interface Connector {

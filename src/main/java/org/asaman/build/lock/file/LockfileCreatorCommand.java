@@ -4,7 +4,6 @@ import java.util.stream.Stream;
 
 /// The command that wrote a build lock file, as stored in the file's `created-by` key. asaman also
 /// uses this value to decide where to look for saved options such as `--extra`.
-
 public enum LockfileCreatorCommand {
   LOCK("asaman"),
   /// A sync that saved no `[tool.asaman.sync]` table. asaman reads this value, and never writes it

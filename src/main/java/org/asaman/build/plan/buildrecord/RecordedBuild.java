@@ -1,7 +1,6 @@
 package org.asaman.build.plan.buildrecord;
 
 import java.nio.file.Path;
-/// Derives from a wheel's untrusted build record how to build that wheel again.
 import java.time.DateTimeException;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +33,7 @@ import org.asaman.host.pins.RegistryCrate;
 import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.host.project.WheelWithBuildRecord;
 
+/// Derives from a wheel's untrusted build record how to build that wheel again.
 public record RecordedBuild(WheelWithBuildRecord built) {
   /// Returns `built`, or throws if a field of its build record is malformed.
   public static WheelWithBuildRecord requireValid(WheelWithBuildRecord built) {

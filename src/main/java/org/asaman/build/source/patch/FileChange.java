@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 /// @param newPath empty if the patch deletes the file
 /// @param isCopy whether the file at `oldPath` stays, although `newPath` differs
 /// @param executable empty if the patch leaves the file's mode alone
-
 record FileChange(
     Optional<String> oldPath,
     Optional<String> newPath,

@@ -5,7 +5,6 @@ import org.asaman.formats.problem.Message;
 
 /// Says why a patch cannot be read or applied. The caller adds the names of the patch and the
 /// sdist.
-
 public final class PatchException extends RuntimeException {
   private final transient Message explanation;
 

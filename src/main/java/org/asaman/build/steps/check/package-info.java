@@ -1,11 +1,11 @@
 /// Defines the interface for wheel checks, and contains the checks that also run outside a sync.
-/// `WheelChecks` in the `sync` layer lists all checks in their order.
+/// `WheelChecks` in the folder `sync` lists all checks in their order.
 ///
 /// Start at [WheelCheck]. [NewWheelChecker] runs the checks of a wheel that was just built or
 /// downloaded.
 ///
 /// [MissingWheelFilesCheck] compares a wheel's file names with those of the published wheel, which
-/// [PublishedWheelLister] downloads. `PublishedWheelCheck` in the `sync` layer reports the
+/// [PublishedWheelLister] downloads. `PublishedWheelCheck` in the folder `sync` reports the
 /// differences. If the wheel has machine code, or other code than the published wheel,
 /// [ImportCheck] imports it once its dependencies are available. If an import fails for lack of a
 /// module, the test is repeated after all builds, with the wheels that provide that module.
