@@ -161,6 +161,8 @@ public class DependencyFileCache {
     return environment;
   }
 
+  /// Returns an error for each line that asaman cannot build.
+  ///
   /// @param python supplies the version for which a suggested command must resolve
   protected List<Problem> findUnbuildable(
       Path path,
