@@ -18,6 +18,8 @@ import org.asaman.host.index.PackageIndexClient;
 public interface TrustedBuilders {
   /// Prepares to ask the builders of a project's settings. The command line supplies it.
   interface Connector {
+    /// Creates the client for these builders.
+    ///
     /// @param statementSink receives each valid statement, so that it can be published again
     TrustedBuilders connect(
         TrustedBuildersConfig config,
