@@ -22,7 +22,8 @@
 /// - Revision 2 adds `defaults.toml`, `hardening.specs`, `rustc.sh` and `shipping.py`.
 /// - Revision 3 adds `defaults-3.toml`, `zlib.h` and `openblas64.ld`.
 /// - Revision 4 adds no file here. It changes how `BuildActionFactory` calls a backend.
-/// - Revision 5 adds `processors.py`, `lookahead.py` and `parallel_cython.py`.
+/// - Revision 5 adds `processors.py`, `lookahead.py`, `parallel_cython.py` and
+///   `temporary_names.py`.
 ///
 /// A package's default build settings are looked up by revision and never read from the build lock,
 /// so nobody can add a setting by editing the lock. Changing which conda packages asaman pins in

@@ -42,6 +42,7 @@ public enum HermeticBuildRules {
   /// Revision 5:
   /// - runs Cython and the compilers of a setuptools build in parallel
   /// - provides crates to a build script that runs Cargo itself
+  /// - gives the Pythons that a build starts the same temporary names in every run
   FIFTH("defaults.toml", "defaults-3.toml");
 
   public static final HermeticBuildRules NEWEST = FIFTH;
@@ -145,6 +146,11 @@ public enum HermeticBuildRules {
   /// Returns true if a setuptools build runs Cython and its compilers in parallel. Modules that
   /// Cython translates together then get a fresh process each, which can change their C code.
   public boolean usesParallelCompilers() {
+    return compareTo(FIFTH) >= 0;
+  }
+
+  /// Returns true if the Pythons that a build starts get the same temporary names in every run.
+  public boolean seedsTemporaryNames() {
     return compareTo(FIFTH) >= 0;
   }
 

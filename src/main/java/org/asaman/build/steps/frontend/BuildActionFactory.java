@@ -142,7 +142,7 @@ public final class BuildActionFactory {
         workingDirectory + "/request.json",
         store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
     String venv = workingDirectory + "/" + ENVIRONMENT_DIRECTORY;
-    venvDigest.ifPresent(tree -> inputRoot.addDirectory(venv, tree));
+    venvDigest.ifPresent(tree -> inputRoot.addDirectory(venv, seedTemporaryNames(tree, variant)));
 
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     String python =
@@ -196,6 +196,23 @@ public final class BuildActionFactory {
             workingDirectory,
             List.of(OUTPUT_DIRECTORY));
     return store.put(command.toBytes());
+  }
+
+  /// Adds `temporary_names.py` to a build's environment. `runner.py` fixes the temporary names of
+  /// only its own process.
+  private Digest seedTemporaryNames(Digest venv, BuildVariant variant) {
+    if (!system.rules().seedsTemporaryNames()
+        || variant.runnerOptions().containsKey("random_temporary_names")) {
+      return venv;
+    }
+    MerkleTreeStore trees = new MerkleTreeStore(store);
+    String module = "_asaman_temporary_names";
+    String path = interpreter.sitePackages() + "/" + module;
+    Digest script = store.putText(ClasspathResources.text("engine/frontend/temporary_names.py"));
+    return trees.withFile(
+        trees.withFile(venv, path + ".py", script),
+        path + ".pth",
+        store.putText("import " + module + "\n"));
   }
 
   /// Adds the options for `variant.py` that the build rules and the package's patches require.

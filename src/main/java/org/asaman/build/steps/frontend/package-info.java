@@ -22,7 +22,8 @@
 /// would write on Linux.
 ///
 /// `lookahead.py` and `parallel_cython.py` run the compilers of a setuptools build in parallel, on
-/// the share of the processors that `processors.py` receives.
+/// the share of the processors that `processors.py` receives. `temporary_names.py` keeps random
+/// names out of the Pythons that a build starts.
 ///
 /// After a failure, [BuildLog] finds the error that stopped the build, [BuildFailurePattern]
 /// recognizes a cause, and [BuildFixAdvisor] suggests settings. [CApiChange] knows what each Python
