@@ -59,7 +59,7 @@ class SystemPathsTest {
                   "project.PathCanonicalizer",
                   "where links differ for each process, if it is there"),
               Map.entry("platform.LinuxTargetPlatform", "paths in a root file system"),
-              Map.entry("remote.RemoteWorkerProbe", "files of a worker"),
+              Map.entry("cluster.RemoteWorkerProbe", "files of a worker"),
               Map.entry("plan.PythonDiscovery", "where a root has more of them"),
               Map.entry("patch.PatchPaths", "what stands in patches for no file"),
               Map.entry("patch.PatchWriter", "what stands in patches for no file"),
