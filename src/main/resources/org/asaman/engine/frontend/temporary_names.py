@@ -1,41 +1,26 @@
 """Gives each Python that a build starts the same temporary names in every run, because such a name can end up in a wheel.
 
-For example, Cython 3.2 writes one into the module that `--generate-shared` makes. A `.pth` file in the build's environment imports
-this file. The names depend on the command line, so that parallel commands do not compete for one. A fork gets random names.
+For example, Cython 3.2 writes one into the module that `--generate-shared` makes. A build has this file on its PYTHONPATH, as
+`tempfile.py`. The names depend on the command line, so that parallel commands do not compete for one.
 
 This file is an input of builds. A change must not alter the wheels of a released revision of the build rules.
 """
 
 import os
 import sys
+from importlib.machinery import PathFinder
 
 TYPE_CHECKING = False  # Importing `typing` would slow down every Python of a build.
 if TYPE_CHECKING:
     from typing import Any
 
 
-class SeedOnImport:
-    """Waits for the import of `tempfile`, which most processes never need."""
-
-    def __init__(self) -> None:
-        self.process = os.getpid()
-
-    def find_spec(self, name: str, path: "Any" = None, target: "Any" = None) -> "Any":
-        if name != "tempfile" or os.getpid() != self.process:
-            return None
-        import importlib.machinery
-
-        spec: Any = importlib.machinery.PathFinder.find_spec(name, path, target)
-        if spec is not None:
-            execute = spec.loader.exec_module
-
-            def execute_and_seed(module: "Any") -> None:
-                execute(module)
-                if hasattr(module, "_get_candidate_names"):  # A package may have a `tempfile` of its own.
-                    module._get_candidate_names().rng.seed(ascii(getattr(sys, "orig_argv", sys.argv)))
-
-            spec.loader.exec_module = execute_and_seed
-        return spec
+def become_seeded_tempfile(module: "dict[str, Any]") -> None:
+    """Runs the code of the real `tempfile` in this module, which other threads may already be waiting for."""
+    spec: Any = PathFinder.find_spec("tempfile", [os.path.dirname(os.__file__)])
+    module["__file__"] = spec.origin
+    exec(spec.loader.get_code("tempfile"), module)
+    module["_get_candidate_names"]().rng.seed(ascii(getattr(sys, "orig_argv", sys.argv)))
 
 
-sys.meta_path.insert(0, SeedOnImport())
+become_seeded_tempfile(globals())

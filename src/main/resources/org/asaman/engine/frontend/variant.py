@@ -45,6 +45,9 @@ class Variant(Build):  # noqa: F821
     def prepare(self):
         if not self.variant.get("random_temporary_names"):
             super().prepare()
+            if self.variant.get("seeded_temporary_names"):
+                paths = [os.environ.get("PYTHONPATH"), os.path.join(os.path.dirname(self.out), "temporary-names")]
+                os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, paths))
         if self.variant.get("parallel") and sys.platform == "linux":
             self.compile_in_parallel()
         if self.variant.get("terminal"):

@@ -133,6 +133,11 @@ public final class BuildActionFactory {
     });
     inputRoot.addFile(workingDirectory + "/runner.py", store.putText(runnerScript));
     addScripts(inputRoot, workingDirectory, "engine/frontend", listExtraScripts(source, variant));
+    if (system.rules().seedsTemporaryNames()) {
+      inputRoot.addFile(
+          workingDirectory + "/temporary-names/tempfile.py",
+          store.putText(ClasspathResources.text("engine/frontend/temporary_names.py")));
+    }
     if (source.regeneratesCythonFiles()) {
       for (var file : source.cythonFiles().unpatchedSources().entrySet()) {
         inputRoot.addFile(workingDirectory + "/unpatched/" + file.getKey(), file.getValue());
@@ -142,7 +147,7 @@ public final class BuildActionFactory {
         workingDirectory + "/request.json",
         store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
     String venv = workingDirectory + "/" + ENVIRONMENT_DIRECTORY;
-    venvDigest.ifPresent(tree -> inputRoot.addDirectory(venv, seedTemporaryNames(tree, variant)));
+    venvDigest.ifPresent(tree -> inputRoot.addDirectory(venv, tree));
 
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     String python =
@@ -198,28 +203,14 @@ public final class BuildActionFactory {
     return store.put(command.toBytes());
   }
 
-  /// Adds `temporary_names.py` to a build's environment. `runner.py` fixes the temporary names of
-  /// only its own process.
-  private Digest seedTemporaryNames(Digest venv, BuildVariant variant) {
-    if (!system.rules().seedsTemporaryNames()
-        || variant.runnerOptions().containsKey("random_temporary_names")) {
-      return venv;
-    }
-    MerkleTreeStore trees = new MerkleTreeStore(store);
-    String module = "_asaman_temporary_names";
-    String path = interpreter.sitePackages() + "/" + module;
-    Digest script = store.putText(ClasspathResources.text("engine/frontend/temporary_names.py"));
-    return trees.withFile(
-        trees.withFile(venv, path + ".py", script),
-        path + ".pth",
-        store.putText("import " + module + "\n"));
-  }
-
   /// Adds the options for `variant.py` that the build rules and the package's patches require.
   private BuildVariant applyBuildRules(SourcePackage source, BuildVariant variant) {
     BuildVariant newVariant = system.usesFreshProcesses() ? variant.withFreshProcesses() : variant;
     if (system.usesParallelCompilers()) {
       newVariant = newVariant.withParallelCompilers(system.usesParallelCython());
+    }
+    if (system.rules().seedsTemporaryNames()) {
+      newVariant = newVariant.withRunnerOption("seeded_temporary_names", true);
     }
     if (source.regeneratesCythonFiles()) {
       newVariant = newVariant.withRunnerOption("cython", source.cythonFiles().outputs());
