@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from builds.applications import BACKEND
 from harness.packages import IN_TREE_BACKEND, example_pins, make_sdist, sha256
 from hermetic.hermetic_projects import DEMO_FILES, HERMETIC_OPTIONS, create_locked_pure_python_project
 
@@ -70,17 +71,12 @@ def test_build_rejects_python_version_missing_from_lock(hermetic_build_lock, asa
 
 @pytest.mark.heavy
 def test_temporary_names_of_a_child_python_are_the_same_in_every_build(project, asaman):
-    backend = """import subprocess, sys, zipfile
+    backend = BACKEND + """
 def build_wheel(folder, *_, **__):
     child = "import tempfile; print(tempfile.mktemp(), tempfile.mktemp())"
-    names = [subprocess.check_output([sys.executable, "-c", child, job], text=True) for job in "ab"]
+    names = [subprocess.check_output(["python", "-c", child, job], text=True) for job in "ab"]
     assert len(set("".join(names).split())) == 4
-    with zipfile.ZipFile(folder + "/named-1.0-py3-none-any.whl", "w") as wheel:
-        wheel.writestr("named.py", f"NAMES = {names}")
-        wheel.writestr("named-1.0.dist-info/METADATA", "Metadata-Version: 2.1\\nName: named\\nVersion: 1.0\\n")
-        wheel.writestr("named-1.0.dist-info/WHEEL", "Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\nTag: py3-none-any\\n")
-        wheel.writestr("named-1.0.dist-info/RECORD", "")
-    return "named-1.0-py3-none-any.whl"
+    return wheel(folder, "named", "1.0", {"named.py": f"NAMES = {names}"})
 """
     project.write(make_sdist("named", "1.0", {"pyproject.toml": IN_TREE_BACKEND, "backend.py": backend}))
     project.write({"requirements.txt": f"./named-1.0.tar.gz --hash=sha256:{sha256(project / 'named-1.0.tar.gz')}\n"})
