@@ -81,7 +81,7 @@ def build_wheel(folder, *_, **__):
     project.write(make_sdist("named", "1.0", {"pyproject.toml": IN_TREE_BACKEND, "backend.py": backend}))
     project.write({"requirements.txt": f"./named-1.0.tar.gz --hash=sha256:{sha256(project / 'named-1.0.tar.gz')}\n"})
     asaman(f"build requirements.txt {HERMETIC_OPTIONS}")
-    asaman("verify wheels", "1 match")
+    asaman("verify wheels", "1 of 1 wheel matches")
 
 
 def test_hermetic_build_writes_lock_file_when_exclude_newer_is_set(project, asaman):
