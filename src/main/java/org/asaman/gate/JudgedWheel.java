@@ -14,7 +14,8 @@ import org.asaman.gate.facts.UpdateIdentity;
 /// @param isOwnBuild whether the user has built the wheel, and no index publishes it
 /// @param matchesSdist whether the wheel has nothing but the content of its sdist
 /// @param lastVersionWithSdist the package's newest release with an sdist, if this one has none
-/// @param update the names of the update that the wheel belongs to, if it belongs to one
+/// @param update the hashes that identify the release in `asaman-accepted.toml`, if the wheel is
+///   checked as a dependency update
 public record JudgedWheel(
     DistributionFileId file,
     boolean isOwnBuild,
@@ -22,8 +23,9 @@ public record JudgedWheel(
     boolean matchesSdist,
     Optional<Version> lastVersionWithSdist,
     Optional<UpdateIdentity> update) {
-  /// Returns true if the entry for the update `accepted` covers an observation on this wheel. An
-  /// entry for the sdist covers a published wheel only if that wheel matches the sdist.
+  /// Returns true if the user's acceptance of a whole release covers an observation on this wheel.
+  /// If the user accepted only the sdist, a published wheel is covered only if it matches that
+  /// sdist.
   boolean isCoveredBy(LockedRelease accepted, Observation seen) {
     if (update.isEmpty()) {
       return false;

@@ -33,7 +33,8 @@ import org.asaman.host.project.DependencyFileCache;
 import org.asaman.host.project.ProjectPythonFinder;
 import org.asaman.host.python.PythonInterpreter;
 
-/// A [DependencyFileCache] that also keeps the build locks of the files.
+/// Caches each dependency file's build lock (`*.build.toml`), in addition to the requirements and
+/// settings that [DependencyFileCache] caches.
 public final class ParsedProjectFileCache extends DependencyFileCache {
   private final ComputeOnceMap<Path, Optional<BuildLock>> bundleLocks = new ComputeOnceMap<>();
   private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();

@@ -12,8 +12,7 @@
 ///    [PackageBuildPlan] for each, whose [PinnedVersionsOrigin] says where its pins come from: a
 ///    build lock, a build record, a project, or nowhere.
 ///
-/// [DefaultPythonSelector] uses the Python that the project asks for, for a request without
-/// `--python`.
+/// Without `--python`, [DefaultPythonSelector] selects the Python that the project's files name.
 ///
 /// One Python can build a pure wheel for another, because both use the same wheel or because of the
 /// `build-python` setting. The other Python's lock then only refers to the lock of the building

@@ -7,18 +7,19 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.host.git.GitCommitTree;
 import org.asaman.host.index.DistributionFile;
 
-/// Builds sources with one Python, for a check that cannot explain a file otherwise. A run that
-/// builds nothing has none.
+/// Builds a commit or an sdist with one Python, so that a check can see which files the build
+/// generates. A command that never builds, such as `asaman review`, passes the checks no builder.
 public interface SourceBuilder {
   /// A wheel in the cache.
   record Wheel(String fileName, Digest digest) {}
 
-  /// A build whose source is already read.
+  /// A build of a commit that can run after the git repository is closed.
   interface PreparedBuild {
     Wheel run() throws InterruptedException;
   }
 
-  /// Builds the commit, and clears the findings on the files of a release that this generates.
+  /// Builds the commit. For each published file that the build reproduces, removes the finding from
+  /// `collector`.
   void explainGeneratedFiles(
       Release release,
       SdistOrWheelWithGitBlobIds releaseFiles,
@@ -27,7 +28,7 @@ public interface SourceBuilder {
       throws InterruptedException;
 
   /// Builds a wheel from a published sdist, with build dependencies as of the sdist's upload time.
-  Wheel buildSdist(Release release, DistributionFile sdist, Digest content)
+  Wheel buildWheelFromSdist(Release release, DistributionFile sdist, Digest content)
       throws InterruptedException;
 
   /// Reads a commit while its repository is open, to build a wheel with default options later.

@@ -43,7 +43,7 @@ public final class UpdateReviewService {
   /// to several lock files.
   private final Map<List<?>, PublishedUpdateCheck.CheckedRelease> checkedReleases = new HashMap<>();
 
-  /// What one [#review] call has seen. No policy has judged it yet.
+  /// The results of one [#review] call, before a policy decides which of them pass.
   public record Review(
       List<WheelVerificationResult> results, VerificationScope scope, VerifyTargets targets) {}
 

@@ -96,7 +96,11 @@ public final class ReleaseArchives implements AutoCloseable {
     }
     try {
       SourceBuilder.Wheel wheel =
-          resources.builders().get().getFirst().buildSdist(release, sdist, download(sdist));
+          resources
+              .builders()
+              .get()
+              .getFirst()
+              .buildWheelFromSdist(release, sdist, download(sdist));
       return Optional.of(files.open(wheel.fileName(), wheel.digest()));
     } catch (AsamanException e) {
       e.rethrowIfTransient();

@@ -135,8 +135,8 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
     return false;
   }
 
-  /// Fills in the options that the user has not passed from the project's settings. Call it once,
-  /// before the command runs.
+  /// Sets each option that the user did not pass to its value in the project's settings. Call this
+  /// once, before the command runs.
   public final void applySettings() {
     settings = readSettings();
     try {

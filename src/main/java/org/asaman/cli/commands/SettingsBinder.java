@@ -11,7 +11,8 @@ import org.asaman.formats.config.OptionSetting;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Gives the fields of options the values of a project's settings.
+/// Copies a project's settings into the picocli `@Option` fields of a command, converting each
+/// value to the field's type.
 final class SettingsBinder {
   private SettingsBinder() {}
 

@@ -45,14 +45,11 @@ public record ConfigReader(Path folder) {
       Hint.of("name the table like `packages.lxml` or `packages.\"lxml==5.3.0\"`");
 
   private static final String TOP_LEVEL_KEYS =
-      Stream.of(SettingKey.values())
-          .filter(key -> key != SettingKey.NO_HERMETIC && key.type != SettingKey.Type.SPECIAL)
-          .map(SettingKey::key)
-          .collect(
-              Collectors.joining(
-                  " ",
-                  "packages seed allow-binary only-binary remote verify trust sync python timeout guard allow-in-archives ",
-                  ""));
+      "packages seed allow-binary only-binary remote verify trust sync python timeout guard allow-in-archives "
+          + Stream.of(SettingKey.values())
+              .filter(key -> key != SettingKey.NO_HERMETIC && key.type != SettingKey.Type.SPECIAL)
+              .map(SettingKey::key)
+              .collect(Collectors.joining(" "));
 
   /// The keys of `[tool.asaman]` in `pyproject.toml` that configure the build backend
   /// `asaman.backend`.

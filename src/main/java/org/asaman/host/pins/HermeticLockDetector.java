@@ -5,7 +5,8 @@ import java.util.Map;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Recognizes a hermetic build lock without reading it as a lock.
+/// Detects whether a build lock pins Python and compilers, even if the file is too damaged to
+/// parse.
 public final class HermeticLockDetector {
   private HermeticLockDetector() {}
 

@@ -14,7 +14,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.host.files.UnixFileOwnership;
 
-/// Recognizes the folders that hold wheels which asaman has built, and finds their project.
+/// Detects whether a folder holds wheels that asaman built, such as a project's `wheels`.
 public final class BuildOutputFolders {
   private BuildOutputFolders() {}
 

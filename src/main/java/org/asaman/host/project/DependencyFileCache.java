@@ -31,7 +31,7 @@ import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.host.packagemanager.PackageManagerBuildConfig;
 import org.asaman.host.packagemanager.PipAndUvSettingsReader;
 
-/// Keeps parsed requirements files, lock files and settings, so that one command parses each file
+/// Caches parsed requirements files, lock files and settings, so that one command parses each file
 /// only once.
 public class DependencyFileCache {
   private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles =

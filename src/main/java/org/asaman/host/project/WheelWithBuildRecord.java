@@ -3,7 +3,6 @@ package org.asaman.host.project;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +105,7 @@ public record WheelWithBuildRecord(
                 .withHints(Hint.of("do not install this wheel"), REBUILD_HINT));
       }
       return result;
-    } catch (IllegalArgumentException | DateTimeException e) {
+    } catch (IllegalArgumentException e) {
       throw invalidRecord(wheel, e);
     }
   }

@@ -37,7 +37,7 @@ public record SandboxedSourceBuilder(PublishedWheelRebuilder rebuilder, ProjectC
   }
 
   @Override
-  public Wheel buildSdist(Release release, DistributionFile sdist, Digest content)
+  public Wheel buildWheelFromSdist(Release release, DistributionFile sdist, Digest content)
       throws InterruptedException {
     SourcePackage source =
         rebuilder.readCachedSdist(

@@ -9,7 +9,6 @@ import org.asaman.build.source.fetch.SourcePackage;
 import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
 import org.asaman.check.result.recipe.HermeticRebuildSettings;
 import org.asaman.check.result.recipe.RebuildRecipe;
-import org.asaman.check.result.recipe.RebuiltWheelInfo;
 import org.asaman.host.pins.PackagePins;
 import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.host.sdist.SdistFileListing;
@@ -73,14 +72,5 @@ public record RecipeBuilder(RebuildRecipe recipe) {
             source.with(new PackagePins(List.of(), settings.switches())),
             tools,
             new WheelRepairSettings(Optional.of(settings.platform()), settings.strip()));
-  }
-
-  public static RebuiltWheelInfo describe(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
-    return new RebuiltWheelInfo(
-        rebuiltWheel.fileName(),
-        rebuiltWheel.digest().hash(),
-        rebuiltWheel.actionDigest().hash(),
-        rebuiltWheel.crates(),
-        rebuiltWheel.libraries());
   }
 }

@@ -5,12 +5,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
 import org.asaman.check.input.PublishedDistributionFetcher;
 import org.asaman.check.input.WheelToVerify;
 import org.asaman.check.result.VerificationErrorClassification;
 import org.asaman.check.result.WheelPublicationInfo;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.check.result.recipe.LocalRebuildSummary;
+import org.asaman.check.result.recipe.RebuiltWheelInfo;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -19,7 +21,6 @@ import org.asaman.gate.facts.DistributionFileId;
 import org.asaman.gate.facts.VerificationResultCause;
 import org.asaman.gate.facts.WheelMatchLevel;
 import org.asaman.gate.facts.WheelToSdistComparisonResult;
-import org.asaman.rebuild.recipe.RecipeBuilder;
 
 /// Builds the verification result for one wheel, from details collected during the rebuild, such as
 /// the number of attempts.
@@ -150,10 +151,18 @@ final class WheelRebuildResultBuilder {
                     .map(Object::toString)
                     .orElse(""),
                 closestRebuild.map(WheelRebuildAttempt::recipe),
-                closestRebuild.map(
-                    rebuild -> RecipeBuilder.describe(rebuild.comparison().rebuiltWheel())),
+                closestRebuild.map(rebuild -> describe(rebuild.comparison().rebuiltWheel())),
                 suggestedImage,
                 attemptCount,
                 Duration.ofNanos(System.nanoTime() - startNanos)));
+  }
+
+  private static RebuiltWheelInfo describe(PublishedWheelRebuilder.RebuiltWheel rebuiltWheel) {
+    return new RebuiltWheelInfo(
+        rebuiltWheel.fileName(),
+        rebuiltWheel.digest().hash(),
+        rebuiltWheel.actionDigest().hash(),
+        rebuiltWheel.crates(),
+        rebuiltWheel.libraries());
   }
 }

@@ -12,7 +12,8 @@ import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.event.ProgressListener;
 import org.asaman.host.index.PackageIndexClient;
 
-/// Connects the checks, which know no builder, to the build engine.
+/// Creates the inputs of the `check` packages from the build engine, which those packages may not
+/// import.
 public record CheckFactory(
     WheelBuildService engine, BuildRequest request, ProgressListener listener) {
   public CheckSession createSession(WheelBuildService.RebuildSession session) {

@@ -72,8 +72,9 @@ import org.asaman.rebuild.service.WheelVerificationPipeline.CheckMode;
 public record WheelVerificationService(
     WheelBuildService buildService, VerifyOptions options, ProgressListener listener) {
 
-  /// What a verification run has seen, together with the files and releases that it has read. No
-  /// policy has judged it yet.
+  /// The results of a verification, before a policy decides which of them pass.
+  ///
+  /// @param targets the files and releases that were verified
   public record Findings(
       List<WheelVerificationResult> results, VerificationScope scope, VerifyTargets targets) {}
 

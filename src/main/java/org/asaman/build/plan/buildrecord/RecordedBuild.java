@@ -33,7 +33,7 @@ import org.asaman.host.pins.RegistryCrate;
 import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.host.project.WheelWithBuildRecord;
 
-/// Derives from a wheel's untrusted build record how to build that wheel again.
+/// Plans the rebuild of a wheel from its build record, the untrusted `.build.json` file beside it.
 public record RecordedBuild(WheelWithBuildRecord built) {
   /// Returns `built`, or throws if a field of its build record is malformed.
   public static WheelWithBuildRecord requireValid(WheelWithBuildRecord built) {
