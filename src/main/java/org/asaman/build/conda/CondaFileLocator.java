@@ -14,11 +14,11 @@ import org.asaman.build.execution.action.MerkleTreeStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.cache.FileDigestCache;
 import org.asaman.host.cache.ScratchFolder;
 import org.asaman.host.files.FilePermissions;
-import org.asaman.host.files.UnixFileStat;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 

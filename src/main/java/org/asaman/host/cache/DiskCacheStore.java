@@ -25,11 +25,11 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.concurrent.ParallelTasks;
 import org.asaman.host.concurrent.PerKeyMutex;
 import org.asaman.host.files.AtomicFile;
 import org.asaman.host.files.FilePermissions;
-import org.asaman.host.files.UnixFileStat;
 import org.asaman.host.files.WindowsFileOperationRetrier;
 
 /// The on-disk cache: content-addressed storage and an action cache in one folder.

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.host.files.UnixFileStat;
+import org.asaman.formats.snapshot.UnixFileStat;
 
 /// Caches results that depend on files outside the cache, such as the hash of `libpython` or the
 /// output of `uv --version`. A result stays valid while the files' size, timestamps and inode are

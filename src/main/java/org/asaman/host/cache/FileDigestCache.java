@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.digest.Digest;
-import org.asaman.host.files.UnixFileStat;
+import org.asaman.formats.snapshot.UnixFileStat;
 
 /// Caches the digests of files. A file is hashed again only if its size, mtime or ctime has
 /// changed.

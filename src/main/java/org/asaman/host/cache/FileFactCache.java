@@ -19,7 +19,7 @@ import org.apache.commons.io.function.Uncheck;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.host.files.UnixFileStat;
+import org.asaman.formats.snapshot.UnixFileStat;
 
 /// Keeps facts about the files of a folder, such as their hashes, so that a later run need not read
 /// the files. A fact holds while the file has the same inode, size and ctime. A write changes the

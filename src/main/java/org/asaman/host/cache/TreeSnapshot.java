@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.snapshot.FileChangeProbe;
-import org.asaman.host.files.UnixFileStat;
+import org.asaman.formats.snapshot.UnixFileStat;
 
 /// The state of a file, or of a folder with everything in it. Comparing two snapshots detects
 /// changes without reading any file's content.

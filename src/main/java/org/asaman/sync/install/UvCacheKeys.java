@@ -19,7 +19,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.GitHeadReader;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.host.files.UnixFileStat;
+import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.index.settings.ConfiguredPackageIndex;
 import org.asaman.host.index.settings.PackageManagerConfigReader;
 

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.cache.FileDigestCache;
-import org.asaman.host.files.UnixFileStat;
 
 /// Caches extracted directories, such as compiler installations.
 ///

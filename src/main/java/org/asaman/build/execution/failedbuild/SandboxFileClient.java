@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.apache.commons.io.function.IOConsumer;
-import org.asaman.host.files.UnixFileStat;
+import org.asaman.formats.snapshot.UnixFileStat;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files in a running sandbox, by sending requests to `file_server.py`. A malicious build

@@ -1,4 +1,4 @@
-package org.asaman.host.files;
+package org.asaman.formats.snapshot;
 
 import java.io.IOException;
 import java.nio.file.Files;
