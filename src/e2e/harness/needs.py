@@ -23,7 +23,7 @@ REQUIRED_FOR_LONGER_RUNS = {
     "headers": ("""/usr/bin/python3 -c 'import os, sysconfig; os.stat(sysconfig.get_path("include") + "/Python.h")'""", "python3-dev"),
 }
 MARKERS = {
-    **{name: (f"command -v {name}", name) for name in "curl mmdebstrap npm openssl patchelf shellcheck zsh zstd".split()},
+    **{name: (f"command -v {name}", name) for name in "curl mmdebstrap npm openssl patchelf shellcheck strace zsh zstd".split()},
     "bzip2": ("test -e /usr/include/bzlib.h", "libbz2-dev"),
     "cargo": ("command -v cargo", "rustc-web cargo-web"),
     "chromium": ("command -v chromium || command -v chromium-browser || command -v google-chrome", "chromium"),

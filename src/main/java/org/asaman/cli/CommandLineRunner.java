@@ -44,13 +44,13 @@ import org.asaman.cli.terminal.Console;
 import org.asaman.cli.terminal.ExitCode;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CommandScope;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.problem.SpellingSuggester;
-import org.asaman.formats.snapshot.FileAccessTracker;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -126,7 +126,7 @@ public record CommandLineRunner(String programName, Console console) {
       arguments.removeFirst();
       arguments.add("--help");
     }
-    return FileAccessTracker.run(() -> execute(arguments, isGenerateProgram));
+    return CommandScope.run(() -> execute(arguments, isGenerateProgram));
   }
 
   private int execute(List<String> arguments, boolean isGenerateProgram) {

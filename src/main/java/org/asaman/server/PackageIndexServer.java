@@ -30,12 +30,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.asaman.check.result.DependencyToVerify;
 import org.asaman.check.result.json.WheelVerificationResultJson;
 import org.asaman.check.result.policy.VerificationPolicy;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CommandScope;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -132,6 +134,8 @@ public final class PackageIndexServer implements AutoCloseable {
             log);
     RestApiHandler api = new RestApiHandler(database, catalog);
     HttpRouting.Builder routing = HttpRouting.builder();
+    Executor inCommand = CommandScope.shareWith(Runnable::run);
+    routing.addFilter((chain, _, _) -> inCommand.execute(chain::proceed));
     routing.addFilter(PackageIndexServer::closeConnectionIfNeeded).addFilter(log::logRequest);
     routing.addFilter(
         new RequestLoopGuard(dependencies.upstreamIndex(), dependencies.warningSink()));

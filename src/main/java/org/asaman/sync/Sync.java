@@ -142,26 +142,26 @@ public record Sync(
     if (silentIfIdle) {
       log.holdMessages();
     }
-    return FileAccessTracker.runWithChildThreads(() -> {
-      SyncReport report;
-      try (FolderLock _ =
-              FolderLock.acquire(
-                  layout.root(),
-                  () -> listener.note("waiting for another run in this project to finish"));
-          WheelHasher hasher = new WheelHasher(engine.store())) {
-        // Read the settings again, as another sync may have changed them while this one waited.
-        report = sync(ProjectLayout.of(layout.input()), hasher, log);
-      } catch (RuntimeException e) {
-        log.releaseMessages();
-        throw e;
-      }
-      log.memory().requireMissing(FolderLock.lockFileIn(layout.root()));
-      return new SyncResult(
-          report,
-          log.snapshotInputs()
-              .map(inputs ->
-                  new SyncResult.NextRun(inputs, log.messagesToRepeat(), report.withAllKept())));
-    });
+
+    SyncReport report;
+    try (FolderLock _ =
+            FolderLock.acquire(
+                layout.root(),
+                () -> listener.note("waiting for another run in this project to finish"));
+        WheelHasher hasher = new WheelHasher(engine.store())) {
+      // Another sync may have changed the project since the command line read it.
+      FileAccessTracker.forgetChanged();
+      report = sync(ProjectLayout.of(layout.input()), hasher, log);
+    } catch (RuntimeException e) {
+      log.releaseMessages();
+      throw e;
+    }
+    log.memory().requireMissing(FolderLock.lockFileIn(layout.root()));
+    return new SyncResult(
+        report,
+        log.snapshotInputs()
+            .map(inputs ->
+                new SyncResult.NextRun(inputs, log.messagesToRepeat(), report.withAllKept())));
   }
 
   /// Reads and plans the project, and downloads the wheels that `--wheels-from` offers.

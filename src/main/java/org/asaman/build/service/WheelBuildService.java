@@ -70,7 +70,6 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.host.cache.CachePolicy;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.concurrent.ComputeOnceMap;
@@ -246,11 +245,7 @@ public final class WheelBuildService implements AutoCloseable {
       throws InterruptedException {
     ProgressListener progress = ProgressListener.withoutRepeats(listener);
     return HermeticReleaseCheck.runOrRestart(
-        request,
-        progress,
-        attempt ->
-            FileAccessTracker.runWithChildThreads(
-                () -> run(newPlanner(attempt, progress), attempt)));
+        request, progress, attempt -> run(newPlanner(attempt, progress), attempt));
   }
 
   private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Parameters;
@@ -53,7 +54,7 @@ final class SingleRequirementsFileOption {
   /// Returns a `note:` that says that asaman is using the file `chosen`. Returns empty if the user
   /// passed that file, or if the project has no other lock or requirements file.
   Optional<Message> describeChoice(Path chosen) {
-    return files.stream().allMatch(Files::isDirectory) && Files.isRegularFile(chosen)
+    return files.stream().allMatch(Files::isDirectory) && FileAccessTracker.isRegularFile(chosen)
         ? ProjectFinder.describeChoice(chosen)
         : Optional.empty();
   }

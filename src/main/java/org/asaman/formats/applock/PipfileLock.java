@@ -30,7 +30,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -97,7 +97,7 @@ final class PipfileLock implements ParsedLockFile {
 
   static PipfileLock read(Path file) {
     Optional<String> pipedText = PipedInputBuffer.capturedText(file);
-    if (pipedText.isEmpty() && !Files.isRegularFile(FileAccessTracker.track(file))) {
+    if (pipedText.isEmpty() && !InputFile.of(file).isRegularFile()) {
       throw AsamanException.badFile(
           file,
           Files.exists(file) ? "the path is not a file" : "file not found",

@@ -2,8 +2,6 @@ package org.asaman.formats.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +26,7 @@ import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads a project's settings from `asaman.toml`, or from `[tool.asaman]` in `pyproject.toml`.
@@ -121,7 +119,7 @@ public record ConfigReader(Path folder) {
                 .flatMap(toolTable -> toolTable.optionalTable("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
-    if (!Files.exists(FileAccessTracker.track(asamanToml), LinkOption.NOFOLLOW_LINKS)) {
+    if (!InputFile.of(asamanToml).exists() && !InputFile.of(asamanToml).isSymlink()) {
       return pyprojectTable
           .map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
           .orElseGet(() -> ProjectConfig.empty(pyproject.toString()));
@@ -152,12 +150,11 @@ public record ConfigReader(Path folder) {
   /// @param ownershipCheck throws if another user may have planted the file. It is skipped for
   ///   files without the word, because asaman ignores them anyway
   private static boolean mayContainSettings(Path pyproject, Consumer<Path> ownershipCheck) {
-    if (!Files.isRegularFile(FileAccessTracker.track(pyproject))) {
-      return Files.isSymbolicLink(pyproject);
+    InputFile file = InputFile.of(pyproject);
+    if (!file.isRegularFile()) {
+      return file.isSymlink();
     }
-    byte[] bytes =
-        ExceptionTranslator.read(
-            pyproject, () -> FileAccessTracker.read(pyproject, (int) MAX_FILE_BYTES + 1));
+    byte[] bytes = ExceptionTranslator.read(pyproject, () -> file.read((int) MAX_FILE_BYTES + 1));
     // Removing NUL bytes lets the search find "asaman" in a UTF-16 file too.
     if (bytes.length <= MAX_FILE_BYTES
         && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {

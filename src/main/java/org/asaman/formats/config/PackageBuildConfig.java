@@ -23,7 +23,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 
 /// The user's build settings for one package, from `[packages.NAME]`.
 ///
@@ -72,7 +72,7 @@ public record PackageBuildConfig(
 
     /// Reads a patch file. On Windows, where git usually converts line ends, it restores them.
     public static byte[] read(Path file) throws IOException {
-      byte[] bytes = FileAccessTracker.read(file, Integer.MAX_VALUE);
+      byte[] bytes = InputFile.of(file).read(Integer.MAX_VALUE);
       String text = new String(bytes, ISO_8859_1);
       boolean isConverted =
           file.getFileSystem().getSeparator().equals("\\")

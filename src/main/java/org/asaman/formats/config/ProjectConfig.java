@@ -1,6 +1,5 @@
 package org.asaman.formats.config;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +17,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The parsed asaman settings of a project, from `asaman.toml` or `[tool.asaman]`.
 ///
@@ -75,7 +75,7 @@ public record ProjectConfig(
   /// configuration whose file path is `asaman.toml` in the same folder. This method does not create
   /// that file.
   public ProjectConfig orDefaultIfFileMissing() {
-    return Files.exists(Path.of(file))
+    return FileAccessTracker.exists(Path.of(file))
         ? this
         : empty(Path.of(file).resolveSibling(ConfigReader.ASAMAN_TOML).toString());
   }

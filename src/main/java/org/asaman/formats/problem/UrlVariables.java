@@ -13,14 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Remembers the URLs in which this process has expanded a `${VARIABLE}`, so that files and
+/// Remembers the URLs in which the current command has expanded a `${VARIABLE}`, so that files and
 /// messages get the variable instead of its value, which may be a secret.
 ///
 /// An index links to its files with the value in their URLs. So this class remembers how a URL
 /// starts, such as `https://host/${TOKEN}`, and recognizes that start in any text. It leaves out
 /// credentials and queries, which asaman never stores or prints.
-///
-/// The state is static so that no thread can miss a secret.
 public final class UrlVariables {
   private static final Pattern URL_PATTERN =
       Pattern.compile("(?:(?i:https?|ssh|git)://|\\$\\{)[^\\s'\"?#;]*+");
@@ -37,13 +35,17 @@ public final class UrlVariables {
   private record Replacement(Pattern expanded, String written) {}
 
   /// The replacements by their expanded text, with the longest first.
-  private static final NavigableMap<String, Replacement> REPLACEMENTS =
+  private final NavigableMap<String, Replacement> byExpandedText =
       new ConcurrentSkipListMap<>(
           Comparator.comparingInt(String::length)
               .reversed()
               .thenComparing(Comparator.naturalOrder()));
 
   private UrlVariables() {}
+
+  private static Map<String, Replacement> replacements() {
+    return CommandScope.get(UrlVariables.class, UrlVariables::new).byExpandedText;
+  }
 
   /// Remembers each URL in `text` that has a variable in its host or path.
   ///
@@ -85,7 +87,8 @@ public final class UrlVariables {
     if (value.length() >= MIN_TOKEN_LENGTH) {
       // The segment must be in a remote URL, because a local directory may have the same name.
       String regex = "/(?=%1$s/)(?<=https?://\\S{1,500})%1$s".formatted(toRegex(value));
-      REPLACEMENTS.putIfAbsent("/" + value, new Replacement(Pattern.compile(regex), "/" + written));
+      replacements()
+          .putIfAbsent("/" + value, new Replacement(Pattern.compile(regex), "/" + written));
     }
   }
 
@@ -96,7 +99,7 @@ public final class UrlVariables {
     // A file name is stored anyway, and a changed one must make the build lock outdated.
     if (!ARCHIVE_PATTERN.matcher(location).matches()) {
       String regex = Pattern.quote(scheme) + "(?:[^/\\s]*@)?" + toRegex(location) + SEGMENT_END;
-      REPLACEMENTS.put(scheme + location, new Replacement(Pattern.compile(regex), written));
+      replacements().put(scheme + location, new Replacement(Pattern.compile(regex), written));
     }
     String parentValue = value.replaceFirst("/+[^/]+/*$", "");
     if (!parentValue.equals(value) && location.contains("/")) {
@@ -118,7 +121,7 @@ public final class UrlVariables {
   /// Puts the variables back into all URLs in `text`.
   public static String conceal(String text) {
     String result = text;
-    for (Replacement replacement : REPLACEMENTS.values()) {
+    for (Replacement replacement : replacements().values()) {
       result =
           replacement
               .expanded()
@@ -137,7 +140,7 @@ public final class UrlVariables {
     if (text.equals(url.toString())) {
       return Optional.of(url);
     }
-    return REPLACEMENTS.entrySet().stream()
+    return replacements().entrySet().stream()
         .filter(entry -> text.startsWith(entry.getValue().written() + "/"))
         .max(
             Comparator.comparingInt(

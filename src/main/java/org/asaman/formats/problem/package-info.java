@@ -1,6 +1,6 @@
 /// Defines the errors that a user can fix, and formats them for display. It also escapes untrusted
 /// text and redacts credentials in messages. [UrlVariables] keeps the value of a `${VARIABLE}` in a
-/// URL out of messages and files.
+/// URL out of messages and files. It lives in the [CommandScope].
 ///
 /// Start at [Problem] and [AsamanException].
 ///

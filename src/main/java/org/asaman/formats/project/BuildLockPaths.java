@@ -1,10 +1,10 @@
 package org.asaman.formats.project;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Locates build lock files. A build lock is stored next to its input: `requirements.build.toml`
 /// for `requirements.txt`, and `uv.lock.build.toml` for `uv.lock`.
@@ -37,7 +37,7 @@ public final class BuildLockPaths {
                     stem,
                     stem + ".txt")
                 .map(Path::of)
-                .filter(Files::isRegularFile)
+                .filter(FileAccessTracker::isRegularFile)
                 .limit(1))
         .toList();
   }

@@ -1,6 +1,5 @@
 package org.asaman.formats.project;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Decides whether a path or git requirement is the user's code, as with `-e .`, or a third-party
@@ -184,7 +184,7 @@ public final class FirstPartyProjectDetector {
   private static <T> T readPyproject(Path folder, Function<TomlTableReader, T> reader, T fallback) {
     Path file = folder.resolve("pyproject.toml");
     try {
-      return Files.isRegularFile(FileAccessTracker.track(file))
+      return InputFile.of(file).isRegularFile()
           ? reader.apply(TomlTableReader.read(file, MAX_PYPROJECT_BYTES))
           : fallback;
     } catch (AsamanException | IllegalArgumentException _) {

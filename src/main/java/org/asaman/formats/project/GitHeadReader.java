@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 
 /// Reads which commit is checked out, without running git.
 public final class GitHeadReader {
@@ -72,7 +73,7 @@ public final class GitHeadReader {
   }
 
   private static String readOrEmpty(Path file) throws IOException {
-    return Files.isRegularFile(FileAccessTracker.track(file)) && Files.size(file) <= MAX_FILE_BYTES
+    return InputFile.of(file).isRegularFile() && Files.size(file) <= MAX_FILE_BYTES
         ? Files.readString(file).strip()
         : "";
   }

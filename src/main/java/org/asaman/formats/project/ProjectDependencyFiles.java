@@ -1,6 +1,5 @@
 package org.asaman.formats.project;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -9,6 +8,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -100,8 +100,9 @@ public final class ProjectDependencyFiles {
   }
 
   static byte[] readBytes(Path file, int maxBytes) {
-    return Files.isRegularFile(FileAccessTracker.track(file))
-        ? ExceptionTranslator.read(file, () -> FileAccessTracker.read(file, maxBytes))
+    InputFile input = InputFile.of(file);
+    return input.isRegularFile()
+        ? ExceptionTranslator.read(file, () -> input.read(maxBytes))
         : new byte[0];
   }
 

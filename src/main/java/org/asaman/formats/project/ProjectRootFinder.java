@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 
 /// Finds a project's root folder, which holds its settings, wheels and virtual environment.
 public final class ProjectRootFinder {
@@ -37,8 +38,8 @@ public final class ProjectRootFinder {
   public static boolean hasSettings(Path folder) {
     return Stream.of("pyproject.toml", "asaman.toml")
         .map(folder::resolve)
-        .map(FileAccessTracker::track)
-        .anyMatch(Files::exists);
+        .map(InputFile::of)
+        .anyMatch(InputFile::exists);
   }
 
   /// Returns the folder and its ancestors, nearest first, stopping at the root of a git repository.

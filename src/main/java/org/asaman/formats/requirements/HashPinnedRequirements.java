@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,7 +15,7 @@ import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.text.TextDecoder;
 
 /// A requirements file with hashes, normalized for comparison. Two files are equal if they differ
@@ -40,8 +39,9 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
   /// Ignores declarations such as `# coding: shift_jis`, because Java might decode the text
   /// differently from pip.
   public static String readText(Path file, Hint... hints) {
+    InputFile input = InputFile.of(file);
     try {
-      if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInputBuffer.MAX_BYTES) {
+      if (!input.isRegularFile() || input.size() > PipedInputBuffer.MAX_BYTES) {
         throw AsamanException.badFile(
             file,
             Message.of(
@@ -49,9 +49,9 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
                         + (PipedInputBuffer.MAX_BYTES >> 20)
                         + " MiB",
                     hints)
-                .withDetail("found: " + describeUnusablePath(file)));
+                .withDetail("found: " + describeUnusablePath(input)));
       }
-      return TextDecoder.decode(FileAccessTracker.read(file, PipedInputBuffer.MAX_BYTES));
+      return TextDecoder.decode(input.read(PipedInputBuffer.MAX_BYTES));
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {
@@ -59,11 +59,11 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
     }
   }
 
-  private static String describeUnusablePath(Path path) throws IOException {
-    if (Files.isRegularFile(path)) {
-      return "a file of " + Files.size(path) + " bytes";
+  private static String describeUnusablePath(InputFile file) {
+    if (file.isRegularFile()) {
+      return "a file of " + file.size() + " bytes";
     }
-    return Files.exists(path) ? "a directory or special file" : "no file at this path";
+    return file.exists() ? "a directory or special file" : "no file at this path";
   }
 
   /// Parses the text of a requirements file. Returns empty if pip and uv could read it differently,

@@ -10,18 +10,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CommandScope;
 import org.asaman.formats.problem.Hint;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 
 /// Buffers requirements and lock files that come from standard input or a pipe.
 ///
 /// A pipe can be read only once, but asaman rereads its input, for example once per Python version.
-/// The content therefore stays in memory until the process exits.
+/// The content therefore stays in memory until the command ends.
 public final class PipedInputBuffer {
   static final int MAX_BYTES = 16 << 20;
-  private static final Map<Path, byte[]> CAPTURED_CONTENT = new ConcurrentHashMap<>();
+  private final Map<Path, byte[]> contents = new ConcurrentHashMap<>();
 
   private PipedInputBuffer() {}
+
+  private static Map<Path, byte[]> captured() {
+    return CommandScope.get(PipedInputBuffer.class, PipedInputBuffer::new).contents;
+  }
 
   public static boolean isPipe(Path path) {
     return isStandardInput(path)
@@ -61,13 +66,13 @@ public final class PipedInputBuffer {
   }
 
   private static Path buffer(Path name, InputStream in) throws IOException {
-    CAPTURED_CONTENT.put(name, in.readNBytes(MAX_BYTES + 1));
+    captured().put(name, in.readNBytes(MAX_BYTES + 1));
     return name;
   }
 
   /// Returns the text of a pipe buffered by [#capture], or empty for any other path.
   public static Optional<String> capturedText(Path path) {
-    byte[] content = CAPTURED_CONTENT.get(path);
+    byte[] content = captured().get(path);
     if (content != null && content.length > MAX_BYTES) {
       throw AsamanException.badFile(
           path,
@@ -80,7 +85,7 @@ public final class PipedInputBuffer {
   /// Returns the content of a file or a buffered pipe. Reads one byte past [#MAX_BYTES], so that
   /// callers can detect oversized input.
   static byte[] read(Path path) throws IOException {
-    byte[] content = CAPTURED_CONTENT.get(path);
-    return content != null ? content : FileAccessTracker.read(path, MAX_BYTES + 1);
+    byte[] content = captured().get(path);
+    return content != null ? content : InputFile.of(path).read(MAX_BYTES + 1);
   }
 }

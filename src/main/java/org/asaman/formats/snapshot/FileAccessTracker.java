@@ -1,198 +1,173 @@
 package org.asaman.formats.snapshot;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.asaman.formats.problem.CommandScope;
 
-/// Tracks which files a command reads. If none of those files changes, asaman can skip the command
-/// next time.
-///
-/// [#run] tracks only the reads of the calling thread. [#runWithChildThreads] also tracks the reads
-/// of child threads.
-///
-/// This class also caches parsed files while the command runs. Child threads never use that cache.
+/// Tracks which files a command reads, on all its threads. If none of those files changes, asaman
+/// can skip the command next time.
+
 public final class FileAccessTracker {
-  private static final ScopedValue<FileAccessTracker> CURRENT = ScopedValue.newInstance();
-  private static final InheritableThreadLocal<FileAccessTracker> INHERITED =
-      new InheritableThreadLocal<>();
+  /// The names of settings and lock files, which a command looks at only once.
+  private static final Pattern SETTINGS_OR_LOCK =
+      Pattern.compile(".*\\.(toml|lock|txt|in|conf|ini)|Pipfile|\\.python-versions?");
 
-  /// The metadata of each tracked file at its first access, or empty if the file was missing.
-  private final Map<Path, Optional<FileStat>> initialStats = new ConcurrentHashMap<>();
+  private static final ScopedValue<Boolean> UNTRACKED = ScopedValue.newInstance();
 
-  /// The first result of each [FileChangeProbe], such as a folder listing. The key is the
-  /// serialized probe.
-  private final Map<String, SortedMap<Path, String>> probeResults = new ConcurrentHashMap<>();
+  private final Map<Path, InputFile> settingsAndLocks = new ConcurrentHashMap<>();
 
-  private final Map<CacheKey, Object> parseCache = new HashMap<>();
+  /// Each tracked file as it was at its first access.
+  private final Map<Path, InputFile> firstVersions = new ConcurrentHashMap<>();
 
-  private record FileStat(@Nullable Object inode, long size, FileTime modifiedTime) {}
+  /// The first result of each [FileChangeProbe], such as a folder listing.
+  private final Map<FileChangeProbe, SortedMap<Path, String>> probeResults =
+      new ConcurrentHashMap<>();
 
-  /// Identifies a cached parse result. Includes the file's size and modification time, so that a
-  /// changed file is parsed again.
-  private record CacheKey(Path file, Optional<FileStat> stat, Object format) {}
+  private final Set<Path> excludedFolders = ConcurrentHashMap.newKeySet();
 
   private FileAccessTracker() {}
 
-  /// Calls `command`, and tracks which files it reads. Those files are cached for the duration of
-  /// the call. A nested call to this method reuses the outer call's tracker.
-  public static <T, X extends Throwable> T run(ScopedValue.CallableOp<T, X> command) throws X {
-    return CURRENT.isBound()
-        ? command.call()
-        : ScopedValue.where(CURRENT, new FileAccessTracker()).call(command);
+  static FileAccessTracker current() {
+    return CommandScope.get(FileAccessTracker.class, FileAccessTracker::new);
   }
 
-  /// Runs `command` and tracks which files it reads, including reads by its child threads.
-  ///
-  /// Do not use this for a long-running server, because the list of files would grow forever.
-  public static <T, X extends Throwable> T runWithChildThreads(ScopedValue.CallableOp<T, X> command)
-      throws X {
-    return run(() -> {
-      FileAccessTracker previousTracker = INHERITED.get();
-      INHERITED.set(CURRENT.get());
-      try {
-        return command.call();
-      } finally {
-        INHERITED.set(previousTracker);
-      }
-    });
-  }
-
-  /// Calls `action` without tracking its reads. Use this for temporary files, which would look
-  /// deleted to the next run.
+  /// Calls `action` without tracking what this thread reads meanwhile.
   public static <T, X extends Throwable> T runUntracked(ScopedValue.CallableOp<T, X> action)
       throws X {
-    return ScopedValue.where(CURRENT, new FileAccessTracker()).call(action);
+    return ScopedValue.where(UNTRACKED, true).call(action);
   }
 
-  private static @Nullable FileAccessTracker current() {
-    return CURRENT.isBound() ? CURRENT.get() : INHERITED.get();
+  /// Declares that the files in a folder are no inputs, because asaman itself makes them.
+  public static void exclude(Path folder) {
+    current().excludedFolders.add(toKey(folder));
   }
 
-  /// Parses a file with `parser`, or returns the cached result.
-  ///
-  /// @param format a cache key that distinguishes different ways of parsing the same file
-  @SuppressWarnings("unchecked")
-  public static <T, X extends Throwable> T parseCached(
-      Path file, Object format, ScopedValue.CallableOp<T, X> parser) throws X {
-    track(file);
-    if (!CURRENT.isBound()) {
-      return parser.call();
+  /// Makes the command look at a file again, after it has replaced or deleted the file.
+  public static void forget(Path file) {
+    current()
+        .settingsAndLocks
+        .entrySet()
+        .removeIf(
+            entry -> entry.getKey().endsWith(file.getFileName()) || entry.getValue().isSymlink());
+  }
+
+  /// Makes the command look again at the files that another process has changed.
+  public static void forgetChanged() {
+    current()
+        .settingsAndLocks
+        .entrySet()
+        .removeIf(entry -> !entry.getValue().isSameVersion(InputFile.asOfNow(entry.getKey())));
+  }
+
+  InputFile open(Path file) {
+    InputFile version = look(file);
+    if (isTracked(toKey(file))) {
+      firstVersions.putIfAbsent(toKey(file), version);
     }
-    CacheKey key = new CacheKey(file.toAbsolutePath(), stat(file), format);
-    Map<CacheKey, Object> parseCache = CURRENT.get().parseCache;
-    T value = (T) parseCache.get(key);
-    if (value == null) {
-      value = parser.call();
-      parseCache.put(key, value);
-    }
-    return value;
+    return version;
   }
 
-  /// Reads at most `maxBytes` of a file. The array is cached, so the caller must not modify it.
-  public static byte[] read(Path file, int maxBytes) throws IOException {
-    return parseCached(
-        file,
-        Math.min(maxBytes, Files.size(file)),
-        () -> {
-          try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(maxBytes);
-          }
-        });
+  private InputFile look(Path file) {
+    Path key = toKey(file);
+    return SETTINGS_OR_LOCK.matcher(String.valueOf(key.getFileName())).matches() && !isExcluded(key)
+        ? settingsAndLocks.computeIfAbsent(key, _ -> InputFile.asOfNow(file))
+        : InputFile.asOfNow(file);
   }
 
-  /// Tracks a file as an input of the current asaman command, so that the next run can detect a
-  /// change. Track missing files too, as they may be created later. Returns the given path.
+  /// Keeps `..`, which leads elsewhere after a link.
+  private static Path toKey(Path file) {
+    Path absolute = file.toAbsolutePath();
+    return absolute.toString().contains("..") ? absolute : absolute.normalize();
+  }
+
+  private boolean isExcluded(Path key) {
+    return excludedFolders.stream().anyMatch(key::startsWith);
+  }
+
+  private boolean isTracked(Path key) {
+    return !UNTRACKED.isBound() && !isExcluded(key);
+  }
+
+  /// Tracks the content of a file that something other than an [InputFile] reads. Returns the path.
   public static Path track(Path file) {
-    FileAccessTracker tracker = current();
-    if (tracker != null) {
-      tracker.initialStats.computeIfAbsent(file.toAbsolutePath(), FileAccessTracker::stat);
-    }
+    InputFile _ = current().open(file);
     return file;
   }
 
   /// Tracks a path's existence and file type, but not its content. Returns the path.
   public static Path trackType(Path path) {
-    trackProbe(new FileChangeProbe.FileType(path.toAbsolutePath()));
+    InputFile _ = current().probeType(path);
     return path;
+  }
+
+  private InputFile probeType(Path path) {
+    InputFile file = look(path);
+    Path key = toKey(path);
+    trackProbe(
+        new FileChangeProbe.FileType(key), () -> new TreeMap<>(Map.of(key, file.describeType())));
+    return file;
   }
 
   /// Tracks a path's ctime, or the fact that the path does not exist. Unlike [#track], this does
   /// not track a folder's contents. Returns the path.
   public static Path trackChangeTime(Path path) {
-    trackProbe(
+    FileChangeProbe probe =
         Files.exists(path)
-            ? new FileChangeProbe.ChangeTime(path.toAbsolutePath())
-            : new FileChangeProbe.FileType(path.toAbsolutePath()));
+            ? new FileChangeProbe.ChangeTime(toKey(path))
+            : new FileChangeProbe.FileType(toKey(path));
+    current().trackProbe(probe, probe::execute);
     return path;
   }
 
   /// Like [Files#exists], but saves the result so that the next run can detect a change.
   public static boolean exists(Path path) {
-    return Files.exists(trackType(path));
+    return current().probeType(path).exists();
   }
 
   /// Like [Files#isRegularFile], but saves the result so that the next run can detect a change.
   public static boolean isRegularFile(Path path) {
-    return Files.isRegularFile(trackType(path));
+    return current().probeType(path).isRegularFile();
   }
 
   /// Like [Files#isDirectory], but saves the result so that the next run can detect a change.
   public static boolean isDirectory(Path path) {
-    return Files.isDirectory(trackType(path));
+    return current().probeType(path).isDirectory();
   }
 
   /// Tracks which files in a folder match a glob, so that the next run can detect added or removed
   /// files. Returns `folder`.
   public static Path trackListing(Path folder, String glob) {
-    trackProbe(new FileChangeProbe.Listing(folder.toAbsolutePath(), glob));
+    FileChangeProbe probe = new FileChangeProbe.Listing(toKey(folder), glob);
+    current().trackProbe(probe, probe::execute);
     return folder;
   }
 
-  private static void trackProbe(FileChangeProbe probe) {
-    FileAccessTracker tracker = current();
-    if (tracker != null) {
-      tracker.probeResults.computeIfAbsent(probe.serialize(), _ -> probe.execute());
+  private void trackProbe(FileChangeProbe probe, Supplier<SortedMap<Path, String>> result) {
+    if (isTracked(probe.path())) {
+      probeResults.computeIfAbsent(probe, _ -> result.get());
     }
   }
 
-  /// Visits each [FileChangeProbe] that the current command has run, such as a folder listing, with
-  /// its result. If a probe was repeated, the visitor gets the first result.
-  public static void forEachProbe(BiConsumer<FileChangeProbe, SortedMap<Path, String>> visitor) {
-    CURRENT
-        .get()
-        .probeResults
-        .forEach((serializedProbe, result) ->
-            visitor.accept(FileChangeProbe.parse(serializedProbe), result));
+  /// Returns the first result of each [FileChangeProbe] that the current command has run.
+  public static Map<FileChangeProbe, SortedMap<Path, String>> probes() {
+    return Map.copyOf(current().probeResults);
   }
 
-  /// Returns every file that this command has read or looked for.
-  public static List<Path> trackedFiles() {
-    return List.copyOf(CURRENT.get().initialStats.keySet());
+  /// Returns every file that this command has read or looked for, as it first saw the file.
+  public static Map<Path, InputFile> trackedFiles() {
+    return Map.copyOf(current().firstVersions);
   }
 
-  /// Returns true if a tracked file has changed since this command first accessed it.
+  /// Returns true if a file has changed since this command first read it.
   public static boolean hasChanged(Path file) {
-    return !stat(file).equals(CURRENT.get().initialStats.get(file));
-  }
-
-  private static Optional<FileStat> stat(Path file) {
-    try {
-      BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-      return Optional.of(
-          new FileStat(attributes.fileKey(), attributes.size(), attributes.lastModifiedTime()));
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+    InputFile first = current().firstVersions.get(toKey(file));
+    return first != null && !first.isSameVersion(InputFile.asOfNow(file));
   }
 }

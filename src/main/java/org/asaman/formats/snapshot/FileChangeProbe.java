@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A question about the file system, such as "is this path a folder?" or "which files are in it?".
 /// The next asaman run asks again, and compares the answers to detect changes. No file content is
@@ -60,16 +59,7 @@ public sealed interface FileChangeProbe {
   record FileType(Path path) implements FileChangeProbe {
     @Override
     public SortedMap<Path, String> execute() {
-      return new TreeMap<>(Map.of(path, describeType()));
-    }
-
-    public String describeType() {
-      if (!Files.exists(path)) {
-        return Files.isSymbolicLink(path) ? "broken link" : "missing";
-      }
-      String type =
-          Files.isDirectory(path) ? "folder " : Files.isExecutable(path) ? "program " : "file ";
-      return type + ExceptionTranslator.tryRead(path::toRealPath).orElse(path);
+      return new TreeMap<>(Map.of(path, InputFile.asOfNow(path).describeType()));
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// The result of `lstat`, with times in nanoseconds. On Windows, the inode and times are 0.
+/// The result of `lstat`, with times in nanoseconds. On Windows, the inode and ctime are 0.
 public record UnixFileStat(int mode, long inode, long size, long mtime, long ctime) {
   /// On a file system with coarse timestamps, two changes within this interval may get the same
   /// timestamp.
@@ -26,18 +26,31 @@ public record UnixFileStat(int mode, long inode, long size, long mtime, long cti
   private static final int READ_AND_EXECUTE = 0555;
 
   public static UnixFileStat of(Path path) throws IOException {
+    return read(path, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  /// Returns the result of `stat`, which follows a symlink.
+  static UnixFileStat ofTarget(Path path) throws IOException {
+    return read(path);
+  }
+
+  private static UnixFileStat read(Path path, LinkOption... options) throws IOException {
     if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       BasicFileAttributes basicAttributes =
-          Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+          Files.readAttributes(path, BasicFileAttributes.class, options);
       int mode =
           basicAttributes.isSymbolicLink()
               ? SYMLINK
               : basicAttributes.isDirectory() ? DIRECTORY | READ_AND_EXECUTE : REGULAR_FILE | READ;
-      return new UnixFileStat(mode, 0, basicAttributes.size(), 0, 0);
+      return new UnixFileStat(
+          mode,
+          0,
+          basicAttributes.size(),
+          basicAttributes.lastModifiedTime().to(TimeUnit.NANOSECONDS),
+          0);
     }
     Map<String, Object> unixAttributes =
-        Files.readAttributes(
-            path, "unix:mode,ino,size,lastModifiedTime,ctime", LinkOption.NOFOLLOW_LINKS);
+        Files.readAttributes(path, "unix:mode,ino,size,lastModifiedTime,ctime", options);
     return new UnixFileStat(
         (int) longAttribute(unixAttributes, "mode"),
         longAttribute(unixAttributes, "ino"),

@@ -1,10 +1,9 @@
-/// Tracks the files and environment variables that a command reads, so that the next run can be
-/// skipped if none has changed. Also caches parsed files for the duration of the command.
+/// Reads each settings or lock file once for a command. Tracks the files and environment variables
+/// that the command reads, so that the next run can be skipped if none has changed.
 ///
-/// Start at [FileAccessTracker] and [TrackedEnvironmentVariables].
+/// Start at [InputFile], [FileAccessTracker] and [TrackedEnvironmentVariables].
 ///
-/// `RunInputs` collects what was read, so that the next run can exit early. It also includes files
-/// that were looked for but missing. Any code that runs during `asaman sync` must therefore use
-/// [FileAccessTracker] to read the user's files or check that they exist. Otherwise the next sync
-/// can miss a change.
+/// `RunInputs` collects what was read, including the files that were missing. Any code that runs
+/// during `asaman sync` must therefore read the user's files through [InputFile], and ask
+/// [FileAccessTracker] whether they exist. Otherwise the next sync can miss a change.
 package org.asaman.formats.snapshot;

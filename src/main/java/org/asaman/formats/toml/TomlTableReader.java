@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -32,7 +31,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.NetworkShares;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.toml.TomlNode.Array;
 import org.asaman.formats.toml.TomlNode.Table;
@@ -64,29 +63,31 @@ public final class TomlTableReader {
   ///
   /// @param hints the advice to print if the file cannot be read or parsed
   public static TomlTableReader read(Path file, long maxBytes, Hint... hints) {
-    String text = readText(file, maxBytes, hints);
-    TomlTableReader root =
-        FileAccessTracker.parseCached(
-            file, TomlTableReader.class, () -> parse(file.toString(), text, hints));
-    return new TomlTableReader(file.toString(), root.node);
+    InputFile input = InputFile.of(file);
+    TomlNode root =
+        input.parse(
+            List.of(TomlNode.class, input.size() > maxBytes),
+            () -> parse(file.toString(), readText(file, maxBytes, hints), hints).node);
+    return new TomlTableReader(file.toString(), root);
   }
 
   /// Reads a file of at most `maxBytes` without parsing it. TOML allows only UTF-8.
   public static String readText(Path file, long maxBytes, Hint... hints) {
+    InputFile input = InputFile.of(file);
     try {
-      if (!Files.isRegularFile(file)) {
+      if (!input.isRegularFile()) {
         throw fileError(
             file,
-            Message.of(Files.exists(file) ? "the path is not a file" : "file not found", hints),
+            Message.of(input.exists() ? "the path is not a file" : "file not found", hints),
             Hint.of("check that this path is a TOML file, not a directory or a broken link"));
       }
-      if (Files.size(file) > maxBytes) {
+      if (input.size() > maxBytes) {
         throw fileError(
             file,
             Message.of("the file is larger than " + (maxBytes >> 20) + " MiB", hints),
             Hint.of("check that it is the right file, and shorten it: the limit cannot be raised"));
       }
-      byte[] content = FileAccessTracker.read(file, (int) maxBytes);
+      byte[] content = input.read((int) maxBytes);
       return ExceptionTranslator.parse(
           () -> TextDecoder.decodeAs(content, UTF_8), cause -> encodingError(file, cause, hints));
     } catch (IOException e) {

@@ -25,6 +25,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.concurrent.ParallelTasks;
 import org.asaman.host.concurrent.PerKeyMutex;
@@ -73,6 +74,7 @@ public final class DiskCacheStore implements AutoCloseable {
           ValidatedCacheDirectory.open(root.toAbsolutePath().normalize());
       DiskCacheStore store =
           new DiskCacheStore(directory, PerRunTempDirectory.open(directory.root().resolve("tmp")));
+      FileAccessTracker.exclude(directory.root());
       // Acquire and release the cache lock, to wait for any eviction in progress. Later evictions
       // are safe, because they keep the entries that running processes use.
       store.usageTracker.runLocked(() -> {});

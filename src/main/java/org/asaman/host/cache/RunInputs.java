@@ -13,6 +13,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.FileChangeProbe;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Collects the files, directory listings and environment variables that a command depends on. The
@@ -82,29 +83,35 @@ public final class RunInputs {
   /// Adds every file, directory listing and environment variable that the current command has read.
   /// Call this just before [#snapshot].
   public void watchReads() {
-    List<Path> watchedPaths = Stream.concat(trees.keySet().stream(), Stream.of(cacheRoot)).toList();
+    List<Path> watchedPaths = List.copyOf(trees.keySet());
     Predicate<Path> isWatched =
-        path -> watchedPaths.stream().anyMatch(path.normalize()::startsWith);
-    for (Path file : FileAccessTracker.trackedFiles()) {
-      if (!isWatched.test(file)) {
-        trees.put(file, TreeSnapshot.take(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
-      }
-    }
-    FileAccessTracker.forEachProbe((probe, firstResult) -> {
-      if (!isWatched.test(probe.path())) {
-        // Store each file's state as the command first saw it, so that an edit during the run
-        // invalidates the result.
-        //
-        // The exceptions are the cache folder and the paths passed to `watch` or `trackWrite`. The
-        // command itself may write there, so store their current state.
-        SortedMap<Path, String> watchedFiles = probe.execute();
-        watchedFiles.keySet().removeIf(isWatched.negate());
-        SortedMap<Path, String> result = new TreeMap<>(firstResult);
-        result.keySet().removeIf(isWatched);
-        result.putAll(watchedFiles);
-        probes.put(probe, result);
-      }
-    });
+        path ->
+            watchedPaths.stream().anyMatch(path.normalize()::startsWith)
+                || path.startsWith(cacheRoot);
+    FileAccessTracker.trackedFiles()
+        .forEach((path, first) -> {
+          if (!isWatched.test(path)) {
+            InputFile now = InputFile.asOfNow(path);
+            trees.put(path, TreeSnapshot.take(now).filter(_ -> now.isSameVersion(first)));
+          }
+        });
+    FileAccessTracker.probes()
+        .forEach((probe, firstResult) -> {
+          if (!isWatched.test(probe.path())) {
+            // Store each file's state as the command first saw it, so that an edit during the run
+            // invalidates the result. The command itself may write to the cache and to watched
+            // paths,
+            // so a listing gets their current state.
+            SortedMap<Path, String> result = new TreeMap<>(firstResult);
+            if (probe instanceof FileChangeProbe.Listing) {
+              SortedMap<Path, String> watchedFiles = probe.execute();
+              watchedFiles.keySet().removeIf(isWatched.negate());
+              result.keySet().removeIf(isWatched);
+              result.putAll(watchedFiles);
+            }
+            probes.put(probe, result);
+          }
+        });
     variablePattern = environment.accessedNamesPattern();
   }
 

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.snapshot.FileChangeProbe;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.snapshot.UnixFileStat;
 
 /// The state of a file, or of a folder with everything in it. Comparing two snapshots detects
@@ -26,10 +27,13 @@ public record TreeSnapshot(
   /// Takes a snapshot of `root`. Returns empty if the file system has no ctimes, or if they are too
   /// coarse to reveal a later change.
   public static Optional<TreeSnapshot> take(Path root) {
-    String rootType = new FileChangeProbe.FileType(root).describeType();
+    return take(InputFile.asOfNow(root));
+  }
+
+  static Optional<TreeSnapshot> take(InputFile root) {
     Map<Path, UnixFileStat> stats = new LinkedHashMap<>();
     try {
-      if (Files.exists(root) && !addTree(root.toRealPath(), stats)) {
+      if (root.exists() && !addTree(root.realPath(), root.stat().orElseThrow(), stats)) {
         return Optional.empty();
       }
       Map<Path, Long> changeTimes = new LinkedHashMap<>();
@@ -39,20 +43,20 @@ public record TreeSnapshot(
         changeTimes.put(
             path, (stat.isSymlink() ? UnixFileStat.of(path.toRealPath()) : stat).ctime());
       }
-      return Optional.of(new TreeSnapshot(rootType, stats, changeTimes));
+      return Optional.of(new TreeSnapshot(root.describeType(), stats, changeTimes));
     } catch (IOException | DirectoryIteratorException _) {
       return Optional.empty();
     }
   }
 
   /// Returns false if a ctime is unreliable.
-  private static boolean addTree(Path path, Map<Path, UnixFileStat> stats) throws IOException {
-    UnixFileStat stat = UnixFileStat.of(path);
+  private static boolean addTree(Path path, UnixFileStat stat, Map<Path, UnixFileStat> stats)
+      throws IOException {
     stats.put(path, stat);
     if (stat.isDirectory()) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
         for (Path entry : entries) {
-          if (!addTree(entry, stats)) {
+          if (!addTree(entry, UnixFileStat.of(entry), stats)) {
             return false;
           }
         }

@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Writes files atomically, by writing a temporary file and renaming it to the target. An existing
 /// file or symlink at the target is never opened.
@@ -103,6 +104,7 @@ public final class AtomicFile {
         writeByPath(tempPath, absoluteTarget, writer);
       }
     }
+    FileAccessTracker.forget(absoluteTarget);
   }
 
   private static void writeByPath(Path tempPath, Path target, ContentWriter writer)

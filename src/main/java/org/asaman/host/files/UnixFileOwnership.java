@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.snapshot.InputFile;
 import org.jspecify.annotations.Nullable;
 
 /// Checks file owners and write permissions, to guard against other users of a shared machine. On a
@@ -49,7 +50,7 @@ public final class UnixFileOwnership {
   public static ProjectConfig readVerifyConfig(Path userPath) {
     ProjectConfig config = readConfigBeside(userPath);
     Path file = AcceptedFindingsFile.pathFor(userPath);
-    if (Files.exists(file)) {
+    if (InputFile.of(file).exists()) {
       requireTrusted(file, userPath);
     }
     return config.withVerify(

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CommandScope;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Message;
@@ -55,7 +56,7 @@ public final class LoopbackServer implements AutoCloseable {
             exchange.close();
           }
         });
-    server.setExecutor(task -> Thread.ofPlatform().daemon().start(task));
+    server.setExecutor(CommandScope.shareWith(Thread.ofPlatform().daemon()::start));
     server.start();
   }
 

@@ -1,6 +1,5 @@
 package org.asaman.host.packagemanager;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +12,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.WorkspaceGlobs;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.host.index.settings.PackageManagerConfigReader;
 import org.asaman.host.process.OperatingSystem;
@@ -31,7 +31,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
   /// `UV_CONFIG_FILE` and `UV_NO_CONFIG`.
   public List<TomlTableReader> readAll(TomlTableReader projectSettings) {
     Optional<Path> explicitFile = settings.environmentVariable("UV_CONFIG_FILE").map(Path::of);
-    if (explicitFile.filter(Files::notExists).isPresent()) {
+    if (explicitFile.filter(file -> !InputFile.of(file).exists()).isPresent()) {
       throw AsamanException.badFile(
           explicitFile.orElseThrow(),
           "uv's configuration file was not found",
@@ -98,7 +98,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
   /// folder if there is none.
   public Path findProjectFolder() {
     for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
-      if (Files.exists(FileAccessTracker.track(folder.resolve("uv.toml")))
+      if (InputFile.of(folder.resolve("uv.toml")).exists()
           || FileAccessTracker.exists(folder.resolve("pyproject.toml"))) {
         return folder;
       }

@@ -1,7 +1,6 @@
 package org.asaman.host.project;
 
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +22,7 @@ import org.asaman.formats.project.Dockerfile;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.asaman.host.event.ProgressListener;
 import org.asaman.host.files.UnixFileOwnership;
@@ -141,8 +141,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .ifPresent(requests::add);
     folders.stream()
         .flatMap(folder -> RequestedPythonVersion.VERSION_FILE_NAMES.stream().map(folder::resolve))
-        .map(FileAccessTracker::track)
-        .filter(Files::isRegularFile)
+        .filter(file -> InputFile.of(file).isRegularFile())
         .findFirst()
         .ifPresent(file ->
             RequestedPythonVersion.fromVersionFile(file)

@@ -33,6 +33,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.host.files.AtomicFile;
 import org.asaman.host.files.RecursiveDeleter;
 import org.asaman.host.project.InterpreterFilteredRequirements;
@@ -62,7 +63,7 @@ record Guard(Path site, SyncRequest request) {
                     .distinct()
                     .flatMap(file -> PortablePath.parse(file).stream()))
             .distinct()
-            .filter(Files::isRegularFile)
+            .filter(FileAccessTracker::isRegularFile)
             .toList();
     Set<String> synced = listNames(selected.lines());
     Set<String> unsynced = listNames(input.allEntries());
@@ -114,12 +115,10 @@ record Guard(Path site, SyncRequest request) {
   /// Returns no checksum if a file has changed since the sync read it, as during a long build.
   private static List<String> computeChecksum(List<Path> files) {
     CRC32 checksum = new CRC32();
-    files.forEach(
-        file -> checksum.update(ExceptionTranslator.read(file, () -> Files.readAllBytes(file))));
-    return files.stream()
-            .map(FileAccessTracker::track)
-            .map(Path::toAbsolutePath)
-            .anyMatch(FileAccessTracker::hasChanged)
+    files.forEach(file ->
+        checksum.update(
+            ExceptionTranslator.read(file, () -> InputFile.of(file).read(Integer.MAX_VALUE))));
+    return files.stream().anyMatch(FileAccessTracker::hasChanged)
         ? List.of()
         : List.of(String.valueOf(checksum.getValue()));
   }

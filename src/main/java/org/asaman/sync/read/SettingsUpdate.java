@@ -1,6 +1,5 @@
 package org.asaman.sync.read;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,6 +25,7 @@ import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.host.event.ProgressListener;
@@ -263,6 +263,6 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   /// The text that a settings file would have after these edits.
   public static String edited(Path file, List<TomlEdit> edits) {
     return TomlEdit.applyAll(
-        edits, file, Files.exists(file) ? TomlTableReader.readText(file, LIMIT) : "");
+        edits, file, InputFile.of(file).exists() ? TomlTableReader.readText(file, LIMIT) : "");
   }
 }

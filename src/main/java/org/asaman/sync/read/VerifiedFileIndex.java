@@ -1,6 +1,5 @@
 package org.asaman.sync.read;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,7 @@ import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.sync.verifiedfile.CheckComment;
@@ -51,7 +50,7 @@ public record VerifiedFileIndex(
       Hint.of("restore it from version control, or delete it so that a sync records new hashes");
 
   public static VerifiedFileIndex read(Path file, Path input) {
-    if (Files.notExists(FileAccessTracker.track(file))) {
+    if (!InputFile.of(file).exists()) {
       return NONE;
     }
     UnixFileOwnership.requireTrusted(file, input);

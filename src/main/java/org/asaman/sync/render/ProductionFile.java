@@ -1,7 +1,6 @@
 package org.asaman.sync.render;
 
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
@@ -40,7 +39,7 @@ public record ProductionFile(SyncPlan plan, Path path) {
   }
 
   public boolean exists() {
-    return Files.exists(FileAccessTracker.track(path), LinkOption.NOFOLLOW_LINKS);
+    return InputFile.of(path).exists() || InputFile.of(path).isSymlink();
   }
 
   /// Returns the expected text, or empty if the file must not exist. That is so without groups, and

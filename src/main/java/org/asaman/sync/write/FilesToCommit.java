@@ -14,6 +14,7 @@ import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectGit;
@@ -33,7 +34,7 @@ record FilesToCommit(SyncPlan plan, Map<String, String> environment) {
         Stream.concat(
                 Stream.of(settings, request.lockFile(), request.verifiedFile()),
                 written.stream().filter(file -> !file.equals(request.output())).sorted())
-            .filter(file -> Files.exists(file) || written.contains(file))
+            .filter(file -> FileAccessTracker.exists(file) || written.contains(file))
             .distinct()
             .toList();
     if (plan.project().listed().text().isEmpty()) {

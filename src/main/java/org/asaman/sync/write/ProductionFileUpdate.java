@@ -10,6 +10,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.render.GeneratedFile;
@@ -45,6 +46,7 @@ public record ProductionFileUpdate(ProductionFile file) {
       log.wrote(path, new SyncChange.Listed(path, Set.of()));
     } else {
       ExceptionTranslator.write(path, Hint.of("delete it yourself"), () -> Files.delete(path));
+      FileAccessTracker.forget(path);
       log.wrote(path, new SyncChange.Deleted(path));
     }
   }

@@ -1,6 +1,5 @@
 package org.asaman.sync.write;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -22,6 +21,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.host.event.ProgressEvent;
 import org.asaman.host.event.ProgressListener;
 import org.asaman.host.files.StaleTempFileCleaner;
@@ -181,7 +181,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
       // Add `# wheel:` comments to an old file only if `--wheels-from` needs them to find wheels.
       boolean needsComments =
           request.sources().hasWheelhouse() || !listed.wheelComments().isEmpty();
-      return Files.isSymbolicLink(verified.path())
+      return InputFile.of(verified.path()).isSymlink()
           || !verified.isCurrent(listed.text())
           || listed.text().isEmpty()
           || !OutputFormat.REQUIREMENTS.means(listed.text(), verified.text())

@@ -6,10 +6,13 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.asaman.formats.requirements.PipedInputBuffer;
+import org.asaman.testing.InCommandScope;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ExtendWith(InCommandScope.class)
 class LockFileFromStdinTest {
   @ParameterizedTest
   @ValueSource(

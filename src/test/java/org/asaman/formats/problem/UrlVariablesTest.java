@@ -3,11 +3,15 @@ package org.asaman.formats.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.asaman.testing.InCommandScope;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Each case has a host of its own, because remembered URLs last as long as the JVM.
+@ExtendWith(InCommandScope.class)
 class UrlVariablesTest {
   @ParameterizedTest
   @CsvSource(
@@ -47,5 +51,17 @@ class UrlVariablesTest {
     String stored = UrlVariables.conceal("https://g.test/files/a-long-token%3D%3d/x.whl");
     assertThat(stored).isEqualTo("https://g.test/files/${V}/x.whl");
     assertThat(UrlVariables.expand(UrlVariables.parse(stored))).isEmpty();
+  }
+
+  @Test
+  void sharesASecretWithTheThreadsOfItsCommandAndWithNoOtherCommand() throws Exception {
+    UrlVariables.rememberTokens(URI.create("https://i.test/own-token-4711/simple/"));
+    String url = "https://i.test/own-token-4711/x.whl";
+    Executor library =
+        CommandScope.shareWith(Thread.ofPlatform().inheritInheritableThreadLocals(false)::start);
+    assertThat(CompletableFuture.supplyAsync(() -> UrlVariables.conceal(url), library).get())
+        .isEqualTo("https://i.test/${TOKEN}/x.whl");
+    assertThat(CommandScope.<String, RuntimeException>run(() -> UrlVariables.conceal(url)))
+        .isEqualTo(url);
   }
 }

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.build.toolchain.SharedBuildResources;
+import org.asaman.formats.problem.CommandScope;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.host.concurrent.ParallelTasks;
 import org.asaman.host.index.settings.PipConfigReader;
 import org.asaman.host.process.ExecutableSearchPath;
@@ -40,7 +40,7 @@ final class LastRunCacheTest {
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
     SharedBuildResources resources = newResources();
     LastRunCache runCache = new LastRunCache(store, resources.environment(), List.of(), _ -> {});
-    FileAccessTracker.runWithChildThreads(() -> {
+    CommandScope.run(() -> {
       ParallelTasks.runAll(() -> {
         assertThat(resources.environment().get("TOKEN")).isEqualTo(SECRET);
         assertThat(resources.environment().getOrDefault("UNSET", "")).isEmpty();

@@ -2,7 +2,6 @@ package org.asaman.build.lock.file;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.files.AtomicFile;
@@ -50,12 +50,12 @@ public final class BuildLockFile {
   }
 
   private static Optional<MultiTargetBuildLock> read(Path file, Path input, boolean forUpdate) {
-    if (!Files.exists(FileAccessTracker.track(file))) {
+    if (!InputFile.of(file).exists()) {
       return Optional.empty();
     }
     UnixFileOwnership.requireTrusted(file, input);
-    return FileAccessTracker.parseCached(
-        file, List.of(MultiTargetBuildLock.class, forUpdate), () -> parse(file, input, forUpdate));
+    return InputFile.of(file)
+        .parse(List.of(MultiTargetBuildLock.class, forUpdate), () -> parse(file, input, forUpdate));
   }
 
   /// Reads a build lock file that is about to be updated.
@@ -72,7 +72,9 @@ public final class BuildLockFile {
             file, TomlTableReader.MAX_LOCK_BYTES, BuildLockReader.RECREATE_HINT);
     BuildLockReader reader =
         new BuildLockReader(
-            file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), forUpdate);
+            file.toAbsolutePath().resolveSibling(""),
+            FileAccessTracker.isDirectory(input),
+            forUpdate);
     List<MultiTargetBuildLock> sides =
         (forUpdate ? GitMergeConflictParser.splitSides(text) : List.of(text))
             .stream().map(side -> reader.read(file.toString(), side)).toList();
@@ -85,13 +87,13 @@ public final class BuildLockFile {
   /// Returns the `--extra`, `--group` and `--only-binary` options stored in a build lock. Returns
   /// the defaults if the file does not exist.
   public static DependencySelectionOptions readSelection(Path file) {
-    return Files.exists(file)
-        ? FileAccessTracker.parseCached(
-            file,
-            DependencySelectionOptions.class,
-            () ->
-                BuildLockHeader.parseSelection(
-                    file.toString(), ProjectDependencyFiles.readText(file)))
+    return InputFile.of(file).exists()
+        ? InputFile.of(file)
+            .parse(
+                DependencySelectionOptions.class,
+                () ->
+                    BuildLockHeader.parseSelection(
+                        file.toString(), ProjectDependencyFiles.readText(file)))
         : DependencySelectionOptions.DEFAULT;
   }
 

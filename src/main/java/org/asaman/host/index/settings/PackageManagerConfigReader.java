@@ -1,6 +1,5 @@
 package org.asaman.host.index.settings;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +16,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.UrlVariables;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.SecretEnvironmentVariableFilter;
-import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.host.index.http.Urls;
 import org.asaman.host.process.OperatingSystem;
@@ -40,8 +39,8 @@ public record PackageManagerConfigReader(
   }
 
   public static Optional<TomlTableReader> readTomlIfExists(Path path) {
-    return Files.isRegularFile(FileAccessTracker.track(path))
-            || (Files.isSymbolicLink(path) && Files.notExists(path))
+    InputFile file = InputFile.of(path);
+    return file.isRegularFile() || file.isBrokenLink()
         ? Optional.of(TomlTableReader.read(path, MAX_FILE_BYTES))
         : Optional.empty();
   }

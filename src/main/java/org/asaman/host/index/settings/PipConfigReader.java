@@ -19,6 +19,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.python.IniFile;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.asaman.formats.text.TextDecoder;
 import org.asaman.host.process.OperatingSystem;
@@ -47,8 +48,7 @@ public final class PipConfigReader {
   public PipConfigReader(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
     configFiles(prefix).stream()
-        .map(FileAccessTracker::track)
-        .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
+        .filter(PipConfigReader::isReadable)
         .map(PipConfigReader::readFile)
         .forEach(this::addValues);
     TrackedEnvironmentVariables.of(environment)
@@ -132,7 +132,7 @@ public final class PipConfigReader {
       return List.of();
     }
     List<Path> folders = new ArrayList<>(systemFolders());
-    if (explicitFile.filter(Files::exists).isEmpty()) {
+    if (explicitFile.filter(FileAccessTracker::exists).isEmpty()) {
       folders.addAll(userFolders());
     }
     prefix.ifPresent(folders::add);
@@ -197,15 +197,21 @@ public final class PipConfigReader {
         });
   }
 
+  private static boolean isReadable(Path path) {
+    InputFile file = InputFile.of(path);
+    return file.isRegularFile() && file.parse(Boolean.class, () -> Files.isReadable(path));
+  }
+
   private static IniFile readFile(Path file) {
     try {
-      if (Files.size(file) > MAX_FILE_BYTES) {
+      byte[] content = InputFile.of(file).read((int) MAX_FILE_BYTES + 1);
+      if (content.length > MAX_FILE_BYTES) {
         throw AsamanException.badFile(
             file,
             "pip's configuration file is larger than 1 MiB",
             Hint.of("shorten the file, or set `PIP_CONFIG_FILE` to another one"));
       }
-      String text = TextDecoder.decode(Files.readAllBytes(file));
+      String text = TextDecoder.decode(content);
       // Replace non-breaking spaces, which pip's parser treats as whitespace but Java does not.
       return IniFile.parseOrThrow(text.replaceAll("[\u00A0\u2007\u202F]", " "));
     } catch (ParseException e) {

@@ -1,0 +1,122 @@
+package org.asaman.formats.snapshot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+/// A file as a command saw it. Use this class to read any file of the user, so that the next run
+/// notices a change.
+///
+/// A command looks at each settings or lock file once, and reads and parses it once. So all its
+/// steps work on the same version of that file, until the command itself replaces it.
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.asaman.formats.problem.ExceptionTranslator;
+
+public final class InputFile {
+  /// A shorter file is read whole, even if the caller wants only its start.
+  private static final int MIN_READ_BYTES = 1 << 20;
+
+  private final Path path;
+  private final Optional<UnixFileStat> entry;
+  private final Optional<UnixFileStat> target;
+  private final Map<Object, Object> parsed = new ConcurrentHashMap<>();
+  private byte[] content = new byte[0];
+  private int readLimit;
+
+  private InputFile(Path path) {
+    this.path = path;
+    this.entry = ExceptionTranslator.tryRead(() -> UnixFileStat.of(path));
+    this.target =
+        isSymlink() ? ExceptionTranslator.tryRead(() -> UnixFileStat.ofTarget(path)) : entry;
+  }
+
+  /// Returns the current command's view of a file, which need not exist.
+  public static InputFile of(Path path) {
+    return FileAccessTracker.current().open(path);
+  }
+
+  /// Looks at the file system, whatever the command has seen before.
+  public static InputFile asOfNow(Path path) {
+    return new InputFile(path);
+  }
+
+  /// The state of the file, or of the target of a link. It is empty if that does not exist.
+  public Optional<UnixFileStat> stat() {
+    return target;
+  }
+
+  public boolean exists() {
+    return target.isPresent();
+  }
+
+  public boolean isRegularFile() {
+    return target.filter(UnixFileStat::isRegularFile).isPresent();
+  }
+
+  public boolean isDirectory() {
+    return target.filter(UnixFileStat::isDirectory).isPresent();
+  }
+
+  public boolean isSymlink() {
+    return entry.filter(UnixFileStat::isSymlink).isPresent();
+  }
+
+  public boolean isBrokenLink() {
+    return isSymlink() && !exists();
+  }
+
+  public long size() {
+    return target.map(UnixFileStat::size).orElse(0L);
+  }
+
+  /// Returns at most `maxBytes` of the file. The caller must not modify the array.
+  public synchronized byte[] read(int maxBytes) throws IOException {
+    if (content.length == readLimit && readLimit < maxBytes) {
+      try (InputStream in = Files.newInputStream(path)) {
+        int limit = Math.max(maxBytes, MIN_READ_BYTES);
+        content = in.readNBytes(limit);
+        readLimit = limit;
+      }
+    }
+    return content.length > maxBytes ? Arrays.copyOf(content, maxBytes) : content;
+  }
+
+  /// Calls `parser`, unless the file has been parsed in this format before.
+  @SuppressWarnings("unchecked")
+  public <T> T parse(Object format, Supplier<T> parser) {
+    // A parser may parse the same file in another format, which `computeIfAbsent` forbids.
+    T value = (T) parsed.get(format);
+    if (value == null) {
+      value = parser.get();
+      parsed.put(format, value);
+    }
+    return value;
+  }
+
+  /// Returns the answer to a [FileChangeProbe.FileType].
+  public String describeType() {
+    if (!exists()) {
+      return isSymlink() ? "broken link" : "missing";
+    }
+    boolean isProgram = (target.orElseThrow().mode() & 0111) != 0 && Files.isExecutable(path);
+    return (isDirectory() ? "folder " : isProgram ? "program " : "file ") + realPath();
+  }
+
+  public Path realPath() {
+    return parse(Path.class, () -> ExceptionTranslator.tryRead(path::toRealPath).orElse(path));
+  }
+
+  /// Whether both views show the same file with the same size and modification time.
+  public boolean isSameVersion(InputFile other) {
+    return version().equals(other.version());
+  }
+
+  private Optional<List<Long>> version() {
+    return target.map(stat -> List.of(stat.inode(), stat.size(), stat.mtime()));
+  }
+}
