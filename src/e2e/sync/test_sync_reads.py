@@ -5,6 +5,7 @@ import re
 from collections import Counter
 
 import pytest
+from harness import CHECKOUT
 from sync.sample_projects import LOCK_FILES, lock_dependencies, set_up_project_and_index
 
 pytestmark = pytest.mark.strace
@@ -14,7 +15,7 @@ SETTINGS_OR_LOCK = re.compile(r'"([^"]*(?:\.toml|\.lock|requirements\.txt|verifi
 
 def count_calls(app, command, code=0):
     """Returns how often asaman, or a program that it started, named each file outside the cache and the environment."""
-    app.run(f'strace -f -qq --seccomp-bpf -e trace=%file -o ../calls "$CHECKOUT/asaman" {command}', code=code)
+    app.run(f"strace -f -qq --seccomp-bpf -e trace=%file -o ../calls {CHECKOUT}/asaman {command}", code=code)
     calls = [line for line in app.read("../calls").splitlines() if "execve(" not in line]
     paths = [os.path.normpath(app / name) for line in calls for name in set(SETTINGS_OR_LOCK.findall(line))]
     return Counter(path for path in paths if not path.startswith((app.env["XDG_CACHE_HOME"], str(app / ".venv"))))

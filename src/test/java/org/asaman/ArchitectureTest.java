@@ -44,9 +44,13 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.project.DirectoryLister;
+import org.asaman.gate.FileTable;
 import org.asaman.gate.Gate;
+import org.asaman.gate.ReleaseTable;
+import org.asaman.gate.Table;
 import org.asaman.gate.Verdict;
 import org.asaman.gate.Waiver;
+import org.asaman.gate.WheelTable;
 import org.asaman.gate.facts.WheelMatchLevel;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.project.DependencyFileCache;
@@ -111,6 +115,18 @@ class ArchitectureTest {
     }
     assertThat(allowed.get("check")).doesNotContain("build");
     assertThat(allowed.get("gate")).containsOnly("gate", "formats");
+  }
+
+  @Test
+  void keepsTheTablesFromTheCollectorsOfFacts() {
+    noClasses()
+        .that()
+        .haveNameMatching(".*(Evidence|Facts|Tracer|PreviousFiles|RepositoryChanges)")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(
+            Gate.class, Table.class, FileTable.class, ReleaseTable.class, WheelTable.class)
+        .check(productionClasses);
   }
 
   @Test

@@ -3,12 +3,12 @@ package org.asaman.evidence;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.check.result.TrustedBuilderResults;
-import org.asaman.check.result.VerificationStrictness;
 import org.asaman.check.result.WheelPublicationInfo;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.check.result.recipe.BuildInputOrigin;
 import org.asaman.check.result.recipe.LocalRebuildSummary;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.gate.VerificationStrictness;
 import org.asaman.gate.facts.DistributionFileId;
 import org.asaman.gate.facts.FindingType;
 import org.asaman.gate.facts.QuickVerificationResult;
@@ -44,7 +44,7 @@ public record VerificationAttestationWriter(
     Optional<TrustedBuilderResults> builderResults = wheelResult.builderResults();
     DistributionFileId artifact = wheelResult.artifact();
     WheelVerificationResult strictResult =
-        VerificationStrictness.MINOR_FINDINGS_FAIL.apply(wheelResult);
+        wheelResult.ratedAt(VerificationStrictness.MINOR_FINDINGS_FAIL);
     LocalRebuildSummary rebuildSummary = wheelResult.localRebuild();
     Optional<WheelWithBuildRecord> locallyBuiltWheel = findLocallyBuiltWheel(wheelResult);
     builderResults.ifPresent(

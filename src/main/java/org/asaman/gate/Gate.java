@@ -56,6 +56,11 @@ public record Gate(JudgedWheel wheel, boolean isStrict, List<Waiver> waivers) {
         Optional.empty());
   }
 
+  /// Returns true if the facts let a command go on that has neither waivers nor `--strict`.
+  public static boolean passes(Fact... facts) {
+    return !decideInput(Observation.of(Set.of(facts)), /* isStrict= */ false).fails();
+  }
+
   /// Gives the verdicts on the files of a release, and then on the release as a whole.
   public List<Verdict> decideRelease(
       List<Observation> files,

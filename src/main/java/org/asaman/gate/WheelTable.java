@@ -8,6 +8,7 @@ import static org.asaman.gate.facts.Fact.DIFFERS_FROM_REBUILD;
 import static org.asaman.gate.facts.Fact.FILE_WAS_NOT_READ;
 import static org.asaman.gate.facts.Fact.GOT_NO_ANSWER;
 import static org.asaman.gate.facts.Fact.HAS_CODE_OF_BUILD;
+import static org.asaman.gate.facts.Fact.HAS_KNOWN_PYTHON;
 import static org.asaman.gate.facts.Fact.HAS_NEW_CAPABILITY;
 import static org.asaman.gate.facts.Fact.HAS_NOTHING_TO_ACCEPT;
 import static org.asaman.gate.facts.Fact.HAS_NOTHING_TO_COMPARE;
@@ -19,11 +20,14 @@ import static org.asaman.gate.facts.Fact.IS_ALTERED;
 import static org.asaman.gate.facts.Fact.IS_DIRECT_REFERENCE;
 import static org.asaman.gate.facts.Fact.IS_DISPUTED;
 import static org.asaman.gate.facts.Fact.IS_JUDGED_AS_UPDATE;
+import static org.asaman.gate.facts.Fact.IS_LOCKED_SYNC;
 import static org.asaman.gate.facts.Fact.IS_NOT_LOCKED;
 import static org.asaman.gate.facts.Fact.IS_NO_RELEASE;
+import static org.asaman.gate.facts.Fact.IS_OF_OWN_PROJECT;
 import static org.asaman.gate.facts.Fact.IS_OLD_PIN;
 import static org.asaman.gate.facts.Fact.IS_OTHER_PROJECT;
 import static org.asaman.gate.facts.Fact.IS_QUARANTINED;
+import static org.asaman.gate.facts.Fact.IS_REPRODUCIBLE;
 import static org.asaman.gate.facts.Fact.IS_UPDATE;
 import static org.asaman.gate.facts.Fact.IS_WITHDRAWN;
 import static org.asaman.gate.facts.Fact.LACKS_PATCH;
@@ -34,6 +38,8 @@ import static org.asaman.gate.facts.Fact.MOVES_TO_URL;
 import static org.asaman.gate.facts.Fact.NEEDS_UNPINNED_DEPENDENCY;
 import static org.asaman.gate.facts.Fact.OVERWRITES_MODULE;
 import static org.asaman.gate.facts.Fact.SKIPPED_ONLINE_CHECKS;
+import static org.asaman.gate.facts.Fact.TRUSTS_FIRST_PINS;
+import static org.asaman.gate.facts.Fact.UPDATE_CHECK_IS_OFF;
 import static org.asaman.gate.facts.Fact.VERIFIED_NOTHING;
 
 import org.asaman.gate.Table.WaivedBy;
@@ -50,6 +56,7 @@ public final class WheelTable {
 
           // The source explains the wheel.
           pass(Reason.MATCHES, IS_JUDGED_AS_UPDATE),
+          pass(Reason.MATCHES, IS_REPRODUCIBLE),
           pass(Reason.MATCHES, HAS_REQUIRED_LEVEL).unless(LACKS_QUORUM),
           error(Reason.QUARANTINED, IS_QUARANTINED),
           unchecked(Reason.NOT_COUNTED, HAS_NOTHING_TO_COMPARE),
@@ -57,6 +64,9 @@ public final class WheelTable {
           // A new requirement that pins no release of an index has nothing to compare.
           unchecked(Reason.NOT_COUNTED, IS_UPDATE, IS_NO_RELEASE).ifStrict(Outcome.ERROR),
           unchecked(Reason.NOT_COUNTED, IS_UPDATE, IS_DIRECT_REFERENCE).ifStrict(Outcome.STOPPED),
+          // A sync only warns of these changes in its environment.
+          unchecked(Reason.ALTERED, IS_ALTERED, IS_OF_OWN_PROJECT),
+          unchecked(Reason.ALTERED, IS_ALTERED, HAS_KNOWN_PYTHON),
           // The user must mend these.
           error(Reason.ALTERED, IS_ALTERED),
           error(Reason.OTHER_INPUTS, HAS_OTHER_INPUTS),
@@ -72,6 +82,9 @@ public final class WheelTable {
           unchecked(Reason.OFFLINE, SKIPPED_ONLINE_CHECKS).ifStrict(Outcome.ERROR),
           unchecked(Reason.NOT_REVIEWED, IS_NOT_LOCKED).ifStrict(Outcome.ERROR),
           unchecked(Reason.NOT_REVIEWED, IS_OTHER_PROJECT),
+          unchecked(Reason.NOT_REVIEWED, IS_LOCKED_SYNC),
+          unchecked(Reason.NOT_REVIEWED, UPDATE_CHECK_IS_OFF),
+          unchecked(Reason.NOT_REVIEWED, TRUSTS_FIRST_PINS),
 
           // A build tool or a colleague may have added code.
           stop(Reason.UNEXPLAINED, HAS_CODE_OF_BUILD).onlyWaivedBy(WaivedBy.ACCEPTED_FINDING),

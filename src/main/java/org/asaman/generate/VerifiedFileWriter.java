@@ -27,6 +27,7 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.gate.facts.WheelMatchLevel;
 import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.event.ProgressListener;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.host.index.PackageIndexClient;
 import org.asaman.host.python.PythonInterpreter;
@@ -137,8 +138,7 @@ public record VerifiedFileWriter(
             listener)
         : new FolderHashes(
             layout,
-            wheels.orElseGet(
-                () -> UnixFileOwnership.readConfigBeside(input).forInput(input).output()),
+            wheels.orElseGet(() -> SettingsFiles.beside(input).forInput(input).output()),
             variables,
             host(),
             listener);
@@ -220,7 +220,7 @@ public record VerifiedFileWriter(
 
   private TrustedBuilders builders(Path input, int count) {
     TrustedBuildersConfig trust =
-        UnixFileOwnership.readConfigBeside(input)
+        SettingsFiles.beside(input)
             .trust()
             .orElseThrow(() ->
                 AsamanException.usage(

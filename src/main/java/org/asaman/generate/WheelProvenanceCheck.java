@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.packagemanager.PackageManagerBuildConfig;
 import org.asaman.host.packagemanager.PipAndUvSettingsReader;
 import org.asaman.rebuild.service.TrustedBuilders;
@@ -52,10 +52,7 @@ public final class WheelProvenanceCheck {
         new Lazy<>(() ->
             new PipAndUvSettingsReader(
                     input.path(), input.applicableLines(markers.get()), environment, markers.get())
-                .read(
-                    UnixFileOwnership.readConfigBeside(input.path()),
-                    input.optionLines(),
-                    Set.of()));
+                .read(SettingsFiles.beside(input.path()), input.optionLines(), Set.of()));
     this.listener = listener;
   }
 

@@ -38,6 +38,7 @@ import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.gate.Reason;
 import org.asaman.gate.facts.DistributionFileId;
+import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.FindingCategory;
 import org.asaman.gate.facts.GitRepositoryCheckResult;
 import org.asaman.gate.facts.QuickVerificationResult;
@@ -316,7 +317,7 @@ record VerificationSummaryFormatter(
     if (outputLines.isEmpty()) {
       outputLines.add(formatNothingVerified());
     }
-    if (run.coverage().hasVerifiedNothing()) {
+    if (run.coverage().facts().contains(Fact.VERIFIED_NOTHING)) {
       outputHints.add(
           Hint.of("to verify other wheels, pass `--python`, `--all-groups` or `--all-extras`"));
       if (hasCause(VerificationResultCause.NO_WHEEL)) {

@@ -71,7 +71,10 @@ record GateStep(
     results.addAll(
         new SharedModuleCheck(plan, engine)
             .run(plan.request().locked() ? List.of() : plan.wheels()));
-    if (results.isEmpty() && newWheels.isEmpty() && checkedUpdates.evaluatedWheels().isEmpty()) {
+    if (results.isEmpty()
+        && newWheels.isEmpty()
+        && checkedUpdates.evaluatedWheels().isEmpty()
+        && checkedUpdates.passes()) {
       return;
     }
     VerificationPolicy policy = plan.request().readPolicy();

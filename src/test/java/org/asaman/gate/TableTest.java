@@ -113,6 +113,13 @@ final class TableTest {
       stopped unexplained: IS_UPDATE DIFFERS
       stopped unexplained: IS_DIRECT_REFERENCE
       error altered: IS_ALTERED
+      unchecked altered: IS_ALTERED IS_OF_OWN_PROJECT
+      unchecked altered: IS_ALTERED HAS_KNOWN_PYTHON
+      stopped unexplained: IS_OF_OWN_PROJECT HAS_KNOWN_PYTHON
+      passed matches: IS_REPRODUCIBLE
+      unchecked not-reviewed: IS_LOCKED_SYNC
+      unchecked not-reviewed: UPDATE_CHECK_IS_OFF
+      unchecked not-reviewed: TRUSTS_FIRST_PINS
       error other-inputs: HAS_OTHER_INPUTS
       error unreachable: GOT_NO_ANSWER
       error unreadable: IS_NO_RELEASE

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.check.result.LoosenedVerificationSetting;
@@ -51,7 +52,7 @@ class VerificationJsonSchemaTest {
             false,
             Optional.of(new SkippedOnlineChecks(Path.of("bundle.tar"), new TreeMap<>(), false)),
             List.of(),
-            false,
+            Set.of(),
             List.of());
     // Only a review has the field `updates` even if there are none.
     VerifyCommandLine review =

@@ -25,7 +25,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFileOptions;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.git.LocalGitRevision;
 import org.asaman.host.index.http.Urls;
 import org.asaman.host.index.settings.IndexUrl;
@@ -153,8 +153,7 @@ final class LockFileUpdateFinder {
     if (snapshot.revision().isPresent()) {
       ProjectSettingsComparer.of(
               ExceptionTranslator.tryGet(snapshot::readSettings).orElse(ProjectConfig.NONE),
-              UnixFileOwnership.readVerifyConfig(
-                  ProjectDependencyFiles.settingsLookupPath(currentFile)),
+              SettingsFiles.forChecksOf(currentFile),
               snapshot)
           .loosenedSettingsOfSync(snapshot.file(), currentFile)
           .forEach(reader::addLoosenedSetting);
@@ -263,9 +262,7 @@ final class LockFileUpdateFinder {
   /// Whether the releases of another project passed under the rules of `file`'s project, and
   /// without a decision that only the other project has made.
   private static boolean hasRulesOf(Path file, ProjectSnapshot snapshot) {
-    VerificationConfig rules =
-        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(file))
-            .verify();
+    VerificationConfig rules = SettingsFiles.forChecksOf(file).verify();
     return ExceptionTranslator.tryGet(() -> snapshot.readSettings().verify())
         .filter(settings ->
             settings.allow().isEmpty()

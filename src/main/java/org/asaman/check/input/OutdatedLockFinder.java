@@ -7,7 +7,6 @@ import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Message;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.packagemanager.UvConfigFiles;
 import org.asaman.host.project.DependencyFileCache;
 import org.asaman.host.python.PythonInterpreter;
 
@@ -19,11 +18,7 @@ public record OutdatedLockFinder(
   ///
   /// @param hasNewDeclarations whether the manifest is known to have gained a dependency
   public Optional<UnreviewedFile> find(Path file, boolean hasNewDeclarations) {
-    OutdatedLockCheck check =
-        new OutdatedLockCheck(
-            files.parse(file),
-            python.markers(),
-            () -> UvConfigFiles.readForLock(file, files.environment()));
+    OutdatedLockCheck check = files.checkLock(file, python.markers());
     Optional<Message> problem =
         check.describeProblem(PythonVersionName.of(python.version()).minor());
     if (problem.isEmpty()) {

@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.host.cache.DiskCacheStore;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.git.LocalGitRevision;
 import org.asaman.host.index.http.Urls;
 import org.asaman.host.index.settings.IndexUrl;
@@ -219,6 +219,6 @@ public record ProjectSnapshot(Path file, Path root, Optional<LocalGitRevision> r
         revision.orElseThrow().extractFiles(patches, root);
       }
     }
-    return UnixFileOwnership.readVerifyConfig(extractedFile);
+    return SettingsFiles.withWaivers(extractedFile);
   }
 }

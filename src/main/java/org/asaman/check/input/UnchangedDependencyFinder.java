@@ -27,7 +27,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.packagemanager.PackageManagerSettings;
 import org.asaman.host.project.InterpreterFilteredRequirements;
 import org.asaman.host.python.RequestedPythonVersion;
@@ -113,9 +113,7 @@ final class UnchangedDependencyFinder {
     InterpreterFilteredRequirements baselineInput =
         readRequirements(
             snapshot,
-            UnixFileOwnership.readConfigBeside(
-                    ProjectDependencyFiles.settingsLookupPath(input.path()))
-                .verify());
+            SettingsFiles.beside(ProjectDependencyFiles.settingsLookupPath(input.path())).verify());
     if (reader.rejectSharedInclude(baselineInput, input)) {
       return List.of();
     }
@@ -131,8 +129,7 @@ final class UnchangedDependencyFinder {
   private List<DependencyToVerify> readBaselineFromRevision(
       InterpreterFilteredRequirements input, Path currentFile, ProjectSnapshot snapshot)
       throws IOException {
-    ProjectConfig currentConfig =
-        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(currentFile));
+    ProjectConfig currentConfig = SettingsFiles.forChecksOf(currentFile);
     ProjectConfig baselineConfig;
     try {
       baselineConfig = snapshot.readSettings();

@@ -33,6 +33,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.gate.facts.DistributionFileId;
 import org.asaman.host.files.FolderArgumentExpander;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.host.project.BuildOutputFolders;
 
@@ -217,7 +218,7 @@ public final class VerifyCommandArgumentParser {
 
   /// Returns the lock and requirements files that `[tool.asaman.sync]` names.
   static List<Path> findSyncedFiles(Path directory) {
-    return ExceptionTranslator.tryGet(() -> UnixFileOwnership.readConfigIn(directory)).stream()
+    return ExceptionTranslator.tryGet(() -> SettingsFiles.in(directory)).stream()
         .flatMap(settings -> settings.syncConfigs().stream())
         .map(SyncCommandConfig::input)
         .filter(Files::isRegularFile)

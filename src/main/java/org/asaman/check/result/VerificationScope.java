@@ -1,11 +1,11 @@
 package org.asaman.check.result;
 
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.SkippedOnlineChecks;
 import org.asaman.formats.requirements.ProjectName;
@@ -25,7 +25,7 @@ import org.asaman.gate.facts.Observation;
 /// @param offline the checks that were skipped because they need the network; present only with
 ///   `--bundle`
 /// @param unreviewedFiles the dependency files that the run does not fully cover
-/// @param hasVerifiedNothing true if the run was asked to verify dependencies, and compared none
+/// @param facts what else the gate must know about the run, such as that it compared nothing
 /// @param changes how the locked packages have changed, if the run compares them with earlier ones
 public record VerificationScope(
     Optional<String> pythonVersion,
@@ -37,7 +37,7 @@ public record VerificationScope(
     boolean isQuickCheck,
     Optional<SkippedOnlineChecks> offline,
     List<UnreviewedFile> unreviewedFiles,
-    boolean hasVerifiedNothing,
+    Set<Fact> facts,
     List<PackageChange> changes) {
   public static final VerificationScope NONE =
       new VerificationScope(Optional.empty(), List.of(), List.of(), false);
@@ -57,19 +57,17 @@ public record VerificationScope(
         false,
         Optional.empty(),
         List.of(),
-        false,
+        Set.of(),
         List.of());
   }
 
   public VerificationScope withLoosenedSettingsAndQuickMode(
       Optional<LoosenedVerificationSettingsReport> newLoosenedSettings, boolean isQuickMode) {
-    return copyWith(
-        newLoosenedSettings, isQuickMode, offline, unreviewedFiles, hasVerifiedNothing, changes);
+    return copyWith(newLoosenedSettings, isQuickMode, offline, unreviewedFiles, facts, changes);
   }
 
   public VerificationScope withChanges(List<PackageChange> newChanges) {
-    return copyWith(
-        loosenedSettings, isQuickCheck, offline, unreviewedFiles, hasVerifiedNothing, newChanges);
+    return copyWith(loosenedSettings, isQuickCheck, offline, unreviewedFiles, facts, newChanges);
   }
 
   public VerificationScope withOffline(SkippedOnlineChecks skippedChecks) {
@@ -78,7 +76,7 @@ public record VerificationScope(
         isQuickCheck,
         Optional.of(skippedChecks),
         unreviewedFiles,
-        hasVerifiedNothing,
+        facts,
         changes);
   }
 
@@ -89,12 +87,13 @@ public record VerificationScope(
         isQuickCheck,
         offline,
         Stream.concat(unreviewedFiles.stream(), files.stream()).toList(),
-        hasVerifiedNothing,
+        facts,
         changes);
   }
 
-  public VerificationScope withNothingVerified() {
-    return copyWith(loosenedSettings, isQuickCheck, offline, unreviewedFiles, true, changes);
+  public VerificationScope withFact(Fact fact) {
+    return copyWith(
+        loosenedSettings, isQuickCheck, offline, unreviewedFiles, Set.of(fact), changes);
   }
 
   private VerificationScope copyWith(
@@ -102,7 +101,7 @@ public record VerificationScope(
       boolean isQuickCheck,
       Optional<SkippedOnlineChecks> offline,
       List<UnreviewedFile> unreviewedFiles,
-      boolean hasVerifiedNothing,
+      Set<Fact> facts,
       List<PackageChange> changes) {
     return new VerificationScope(
         pythonVersion,
@@ -114,14 +113,13 @@ public record VerificationScope(
         isQuickCheck,
         offline,
         unreviewedFiles,
-        hasVerifiedNothing,
+        facts,
         changes);
   }
 
   /// Returns the facts on the run's inputs that need a verdict.
   public Stream<Observation> observations() {
-    Set<Fact> facts = EnumSet.noneOf(Fact.class);
-    Fact.VERIFIED_NOTHING.addIf(hasVerifiedNothing, facts);
+    Set<Fact> facts = new TreeSet<>(this.facts);
     Fact.HAS_UNTRUSTED_INPUTS.addIf(
         offline.filter(SkippedOnlineChecks::hasUntrustedInputs).isPresent(), facts);
     Fact.SKIPPED_ONLINE_CHECKS.addIf(

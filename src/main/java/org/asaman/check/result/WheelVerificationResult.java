@@ -18,6 +18,7 @@ import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.gate.VerificationStrictness;
 import org.asaman.gate.facts.DistributionFileId;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.GitRepositoryCheckResult;
@@ -202,6 +203,13 @@ public record WheelVerificationResult(
             wheelComparison.remarks(),
             findings,
             Optional.empty()));
+  }
+
+  /// Returns the result with the findings and the level that it has at this strictness.
+  public WheelVerificationResult ratedAt(VerificationStrictness strictness) {
+    WheelVerificationResult rated =
+        strictness == VerificationStrictness.DEFAULT ? this : mapFindings(strictness::rate);
+    return rated.withWheelComparison(strictness.rate(rated.wheelComparison));
   }
 
   /// Returns a copy with `mapper` applied to the findings of every check.

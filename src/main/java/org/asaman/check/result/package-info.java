@@ -12,7 +12,7 @@
 /// A result uses these terms:
 ///
 /// - A finding is one difference in one file (`VerificationFinding`). A minor finding is one that
-///   passes by default ([VerificationStrictness]).
+///   passes by default (`VerificationStrictness`).
 /// - A cause says why bytes differ, or why nothing could be compared (`VerificationResultCause`).
 /// - A match level, such as `repacked`, says how closely a wheel matches its rebuild
 ///   (`WheelMatchLevel`).

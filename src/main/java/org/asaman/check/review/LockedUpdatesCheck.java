@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.check.input.IndexChange;
 import org.asaman.check.input.InstallableWheelFinder;
 import org.asaman.check.input.InstallableWheelNameMatcher;
@@ -25,12 +26,15 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.concurrent.ParallelTasks;
 import org.asaman.host.index.PackageIndexClient;
+import org.asaman.host.packagemanager.ProjectCooldown;
+import org.asaman.host.project.DependencyFileCache;
 import org.asaman.host.python.PythonInterpreter;
 
 /// Checks the dependency updates in a lock file, using for each the package index that it comes
 /// from. Used by `asaman review` and `asaman verify --since --check-updates`.
 public record LockedUpdatesCheck(
     VerifyTargets targets,
+    DependencyFileCache files,
     PythonInterpreter python,
     UpdateCheckRunner updateCheck,
     boolean checksAllPlatforms) {
@@ -43,7 +47,50 @@ public record LockedUpdatesCheck(
       Optional<UpdateIndexes> indexes,
       Optional<CheckedRelease> failure) {}
 
-  public List<CheckedRelease> run(List<DependencyToVerify> dependencies)
+  /// Checks each update, and then compares what it requires with what the project lists.
+  ///
+  /// @param earlier the results for other lock files, to which this check adds its own
+  public List<CheckedRelease> run(
+      List<DependencyToVerify> updates, Map<List<?>, CheckedRelease> earlier)
+      throws InterruptedException {
+    List<CheckedRelease> releases = new ArrayList<>();
+    List<DependencyToVerify> pending = new ArrayList<>();
+    for (DependencyToVerify update : updates) {
+      Optional.ofNullable(earlier.get(keyOf(update)))
+          .ifPresentOrElse(releases::add, () -> pending.add(update));
+    }
+    for (CheckedRelease release : pending.isEmpty() ? List.<CheckedRelease>of() : check(pending)) {
+      releases.add(release);
+      if (!release.updates().isEmpty() && !release.dependency().hashes().isEmpty()) {
+        earlier.put(keyOf(release.dependency()), release);
+      }
+    }
+    return new UpdateRequirementsCheck(
+            targets,
+            files,
+            python,
+            new PublishedDistributionFetcher(updateCheck.store(), updateCheck.index()))
+        .run(releases);
+  }
+
+  /// Returns everything that the result for an update depends on.
+  private List<?> keyOf(DependencyToVerify dependency) {
+    return List.of(
+        dependency.release(),
+        Set.copyOf(dependency.hashes()),
+        changes()
+            .findReplacedDependency(dependency)
+            .map(old -> List.of(old.release(), Set.copyOf(old.hashes()))),
+        updateCheck.verifyConfig().repository(),
+        dependency
+            .listedAt()
+            .map(place -> ProjectCooldown.read(Path.of(place.file()), updateCheck.verifyConfig())),
+        python.version(),
+        targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name()),
+        targets.resolvedInputs().otherPlatformReleases().contains(dependency.release()));
+  }
+
+  private List<CheckedRelease> check(List<DependencyToVerify> dependencies)
       throws InterruptedException {
     ReleaseIndexFinder finder =
         new ReleaseIndexFinder(updateCheck.index(), changes().indexes(), updateCheck.environment());

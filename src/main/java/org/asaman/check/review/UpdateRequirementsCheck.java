@@ -31,14 +31,14 @@ import org.asaman.host.python.PythonInterpreter;
 
 /// Compares what the updated releases require with what the project's dependency files list. These
 /// facts depend on the project, and not only on the release.
-public record UpdateRequirementsCheck(
+record UpdateRequirementsCheck(
     VerifyTargets targets,
     DependencyFileCache files,
     PythonInterpreter python,
     PublishedDistributionFetcher fetcher) {
   /// Returns the releases with the facts on their hidden and unpinned dependencies added, and with
   /// a remark on each pin that they contradict.
-  public List<CheckedRelease> run(List<CheckedRelease> releases) throws InterruptedException {
+  List<CheckedRelease> run(List<CheckedRelease> releases) throws InterruptedException {
     Map<Release, PackageUpdate> updates = new HashMap<>();
     releases.forEach(release ->
         release.updates().stream()

@@ -9,18 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.check.compare.diff.JvmHeapTrimmer;
 import org.asaman.check.input.CheckSession;
 import org.asaman.check.input.LockedReleaseFinder;
 import org.asaman.check.input.OutdatedLockFinder;
 import org.asaman.check.input.ProjectDifference;
-import org.asaman.check.input.PublishedDistributionFetcher;
 import org.asaman.check.input.SinceReference;
 import org.asaman.check.input.VerifyTargets;
 import org.asaman.check.input.VerifyTargetsResolver;
-import org.asaman.check.result.DependencyToVerify;
 import org.asaman.check.result.LoosenedVerificationSetting;
 import org.asaman.check.result.LoosenedVerificationSettingsReport;
 import org.asaman.check.result.UnreviewedFile;
@@ -32,7 +29,6 @@ import org.asaman.check.result.policy.WheelVerificationVerdict;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.gate.Outcome;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.packagemanager.ProjectCooldown;
 import org.asaman.host.project.DependencyFileCache;
 import org.asaman.host.python.PythonInterpreter;
 
@@ -75,13 +71,22 @@ public final class UpdateReviewService {
             locksOfChangedManifests.contains(PathCanonicalizer.resolveParent(file));
         locks.find(file, hasNewDeclarations).ifPresent(unreviewed::add);
       }
+      ProjectDifference changes = targets.difference().orElseThrow();
+      // Keep only the files of the previous and the new release in memory, because an index page
+      // can
+      // list thousands of files.
+      session
+          .index()
+          .filterToReleases(
+              targets.dependencies().stream()
+                  .flatMap(update ->
+                      changes.findReplacedDependency(update).stream()
+                          .flatMap(old -> Stream.of(update.release(), old.release())))
+                  .toList());
+
       List<PublishedUpdateCheck.CheckedRelease> releases =
-          new UpdateRequirementsCheck(
-                  targets,
-                  files,
-                  session.python(),
-                  new PublishedDistributionFetcher(session.store(), session.index()))
-              .run(check(targets, session, updateCheck, checksAllPlatforms));
+          new LockedUpdatesCheck(targets, files, session.python(), updateCheck, checksAllPlatforms)
+              .run(targets.dependencies(), checkedReleases);
       List<WheelVerificationResult> results = new ArrayList<>();
       releases.stream()
           .flatMap(release -> release.results().stream())
@@ -96,63 +101,9 @@ public final class UpdateReviewService {
       VerificationScope scope =
           describeScope(targets, session.python(), releases)
               .withUnreviewedFiles(unreviewed)
-              .withChanges(targets.difference().orElseThrow().listChanges());
+              .withChanges(changes.listChanges());
       return new Review(List.copyOf(results), scope, targets);
     }
-  }
-
-  private List<PublishedUpdateCheck.CheckedRelease> check(
-      VerifyTargets targets,
-      CheckSession session,
-      UpdateCheckRunner updateCheck,
-      boolean checksAllPlatforms)
-      throws InterruptedException {
-    ProjectDifference changes = targets.difference().orElseThrow();
-    Function<DependencyToVerify, List<?>> keyOf =
-        dependency ->
-            List.of(
-                dependency.release(),
-                Set.copyOf(dependency.hashes()),
-                changes
-                    .findReplacedDependency(dependency)
-                    .map(old -> List.of(old.release(), Set.copyOf(old.hashes()))),
-                updateCheck.verifyConfig().repository(),
-                dependency
-                    .listedAt()
-                    .map(place ->
-                        ProjectCooldown.read(Path.of(place.file()), updateCheck.verifyConfig())),
-                session.python().version(),
-                targets.resolvedInputs().noBinaryProjects().contains(dependency.release().name()),
-                targets.resolvedInputs().otherPlatformReleases().contains(dependency.release()));
-    List<PublishedUpdateCheck.CheckedRelease> releases = new ArrayList<>();
-    List<DependencyToVerify> pending = new ArrayList<>();
-    for (DependencyToVerify dependency : targets.dependencies()) {
-      Optional.ofNullable(checkedReleases.get(keyOf.apply(dependency)))
-          .ifPresentOrElse(releases::add, () -> pending.add(dependency));
-    }
-    if (pending.isEmpty()) {
-      return releases;
-    }
-    // Keep only the files of the previous and the new release in memory, because an index page can
-    // list thousands of files.
-    session
-        .index()
-        .filterToReleases(
-            pending.stream()
-                .flatMap(update ->
-                    changes.findReplacedDependency(update).stream()
-                        .flatMap(old -> Stream.of(update.release(), old.release())))
-                .toList());
-
-    for (PublishedUpdateCheck.CheckedRelease release :
-        new LockedUpdatesCheck(targets, session.python(), updateCheck, checksAllPlatforms)
-            .run(pending)) {
-      releases.add(release);
-      if (!release.updates().isEmpty() && !release.dependency().hashes().isEmpty()) {
-        checkedReleases.put(keyOf.apply(release.dependency()), release);
-      }
-    }
-    return releases;
   }
 
   private static VerificationScope describeScope(

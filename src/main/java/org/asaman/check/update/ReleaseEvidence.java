@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.problem.ReasonCode;
-import org.asaman.gate.FileTable;
-import org.asaman.gate.Outcome;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.Observation;
 import org.asaman.gate.facts.VerificationFinding;
@@ -15,10 +13,7 @@ import org.asaman.host.index.DistributionFile;
 /// Collects the facts on an update as a whole, apart from its repository: the locked archives that
 /// asaman has not read, what the old release had and the update lacks, and hidden requirements.
 record ReleaseEvidence(PackageUpdate update, ReleaseSource source, PreviousRelease previous) {
-  /// Collects the facts.
-  ///
-  /// @param files the facts on the update's files. If they all pass, attestations are not fetched
-  List<Observation> collect(List<Observation> files) throws InterruptedException {
+  List<Observation> collect(boolean fetchesAttestations) throws InterruptedException {
     List<Observation> observations = new ArrayList<>();
     findLostSdist()
         .ifPresent(finding -> observations.add(Observation.of(finding, Set.of(Fact.LOST_SDIST))));
@@ -31,7 +26,7 @@ record ReleaseEvidence(PackageUpdate update, ReleaseSource source, PreviousRelea
           describeUnread(
               hash, Fact.HAS_NO_FILE, "has a locked hash for which the index has no file: "));
     }
-    if (files.stream().anyMatch(file -> FileTable.findRow(file).outcome() != Outcome.PASSED)) {
+    if (fetchesAttestations) {
       previous
           .findLostAttestation()
           .ifPresent(

@@ -19,9 +19,6 @@ import org.asaman.check.compare.filetree.WheelFileTree;
 import org.asaman.check.input.SdistUse;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.wheel.FileKind;
-import org.asaman.gate.FileTable;
-import org.asaman.gate.Outcome;
-import org.asaman.gate.Reason;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.FindingType;
 import org.asaman.gate.facts.Observation;
@@ -91,14 +88,6 @@ final class SdistEvidence {
             finding -> !finding.isMinor() && sdist().trace(finding.path()).fact() == Fact.DIFFERS);
   }
 
-  /// Whether some file of the sdist would stop the update, or need a build to pass.
-  boolean needsBuild(List<Observation> wheelFiles) {
-    return wheel.isBuilt
-        ? !findCandidates().isEmpty()
-        : describe(wheelFiles).stream()
-            .anyMatch(file -> FileTable.findRow(file).outcome() == Outcome.STOPPED);
-  }
-
   /// Returns the differences that neither a rule nor a build of the commit explains.
   private List<VerificationFinding> listUnexplained() {
     return differences.filter(ComparisonResult::hasDifferences).stream()
@@ -111,7 +100,7 @@ final class SdistEvidence {
   /// which files the publisher's build read, so it judges each file by its name.
   ///
   /// @param wheelFiles the facts on the wheel's files
-  List<Observation> describe(List<Observation> wheelFiles) {
+  List<Observation> describe(List<Observation> wheelFiles, boolean isBesideMachineCode) {
     SdistUse use = update.ignoresSdist() ? SdistUse.NONE : update.otherFiles().sdistUse();
     List<VerificationFinding> findings =
         use == SdistUse.NONE && !hasMachineCode() ? List.of() : listUnexplained();
@@ -132,7 +121,6 @@ final class SdistEvidence {
     UnexplainedFiles unexplained = differences.orElseThrow().unexplainedFiles();
     Set<String> inputs =
         hasMachineCode() ? compilerInputs.get().findLikelyInputs(reportedPaths) : Set.of();
-    boolean isBesideMachineCode = hasUncheckedMachineCode(wheelFiles);
     List<Observation> files = new ArrayList<>();
     for (VerificationFinding finding : findings) {
       String path = finding.path();
@@ -150,7 +138,9 @@ final class SdistEvidence {
       Fact.IN_UNREAD_SUBMODULE.addIf(unexplained.isInUnreadSubmodule(path), facts);
       // Compare with the old sdist, except for a compiler input if the old release compiled
       // nothing: that file was then never checked.
-      if (FileTable.TABLE.findRow(facts).outcome() != Outcome.PASSED
+      boolean isNeverBuilt = facts.containsAll(Set.of(Fact.UNUSED_SDIST_FILE, Fact.SDIST_IS_SPARE));
+      if (!isNeverBuilt
+          && !facts.contains(Fact.IS_COPIED_TO_WHEEL)
           && (!isInput || compilerInputs.get().wasCompiled())) {
         facts.addAll(previousFiles.get().describe(finding));
       }
@@ -166,23 +156,6 @@ final class SdistEvidence {
     return !finding.existsInReference()
         && AuxiliaryFiles.isCompiled(finding.path())
         && (finding.type() == FindingType.NOT_CHECKED || facts.contains(Fact.WAS_GENERATED));
-  }
-
-  /// Marks the output of builds, if some of the files are unchecked machine code.
-  static List<Observation> markBesideMachineCode(List<Observation> files) {
-    return hasUncheckedMachineCode(files)
-        ? files.stream()
-            .map(file ->
-                file.has(Fact.IS_BUILD_OUTPUT)
-                    ? file.withAddedFacts(Set.of(Fact.BESIDE_MACHINE_CODE))
-                    : file)
-            .toList()
-        : files;
-  }
-
-  private static boolean hasUncheckedMachineCode(List<Observation> wheelFiles) {
-    return wheelFiles.stream()
-        .anyMatch(file -> FileTable.findRow(file).reason() == Reason.MACHINE_CODE);
   }
 
   /// Whether the file is part of a package, or is code or settings that a build may use.
@@ -208,7 +181,8 @@ final class SdistEvidence {
     return Observation.ofFile(update.source().filename(), finding.path(), facts, finding);
   }
 
-  private List<VerificationFinding> findCandidates() {
+  /// Returns the differences that may affect the machine code which asaman has compiled.
+  List<VerificationFinding> findCandidates() {
     return differences.isEmpty() || !hasMachineCode()
         ? List.of()
         : compilerInputs.get().findCandidates(listUnexplained());

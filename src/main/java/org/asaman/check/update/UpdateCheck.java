@@ -35,8 +35,6 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ReasonCode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.gate.FileTable;
-import org.asaman.gate.Reason;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.GitRepositoryCheckResult;
 import org.asaman.gate.facts.GitRepositoryCheckResult.ProblemReason;
@@ -163,7 +161,7 @@ public final class UpdateCheck {
     }
     listener.onEvent(new ProgressEvent.Waiting(subject));
     UpdateCheckResult result = results.stream().reduce(UpdateCheckResult::merge).orElseThrow();
-    result = result.withFiles(SdistEvidence.markBesideMachineCode(result.files()));
+    result = result.withFiles(EvidenceRounds.markBesideMachineCode(result.files()));
     for (Observation aspect : pin.collect(result)) {
       result = result.with(aspect);
     }
@@ -222,21 +220,23 @@ public final class UpdateCheck {
             installed,
             () -> previous.toTripwireBaseline(installed),
             path -> previous.hasSameFile(installed, path));
-    List<Observation> facts =
-        new ArrayList<>(
+    EvidenceRounds rounds =
+        new EvidenceRounds(
             new UpdateEvidence(
-                    update,
-                    tracer,
-                    previous,
-                    tripwire.findUnreadableModules(),
-                    !source.hasCommit() || repository.isConfirmed())
-                .collect());
-    Predicate<String> isCommitted = findCommittedFiles(facts, tracer)::contains;
+                update,
+                tracer,
+                previous,
+                tripwire.findUnreadableModules(),
+                !source.hasCommit() || repository.isConfirmed()));
+    List<Observation> facts = new ArrayList<>(rounds.collect());
+    Predicate<String> isCommitted = rounds.findCommittedFiles(facts)::contains;
     facts.addAll(describeNewBehavior(update, tripwire, tracer, isCommitted));
 
     pin.search(tripwire);
     List<Observation> release = new ArrayList<>(repository.collect());
-    release.addAll(new ReleaseEvidence(update, source, previous).collect(facts));
+    release.addAll(
+        new ReleaseEvidence(update, source, previous)
+            .collect(EvidenceRounds.needsAttestations(facts)));
     if (repository.outage().isEmpty()) {
       // A failure to fetch the old release's commit must not pass for a release without a commit.
       archives
@@ -301,17 +301,6 @@ public final class UpdateCheck {
             update.release(), update.source(), selection.candidates(), previous.toBaseline());
     return new RepositoryChanges(
         selection, comparison, previous, update.history().reachedHosts(), comparison.findOutage());
-  }
-
-  /// Returns the installed paths of the files that match the commit of a confirmed repository.
-  private static Set<String> findCommittedFiles(List<Observation> files, FileTracer tracer) {
-    return files.stream()
-        .filter(file -> file.archive().equals(tracer.archive.fileName()))
-        .filter(file ->
-            FileTable.findRow(file).reason() == Reason.COMMIT
-                || FileTable.findRow(file).reason() == Reason.BUILT)
-        .flatMap(file -> tracer.findInstalledPath(file.path()).stream())
-        .collect(Collectors.toSet());
   }
 
   /// Returns an observation for each dangerous new behavior that [Tripwire] finds, unless the

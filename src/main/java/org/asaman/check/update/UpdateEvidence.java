@@ -1,17 +1,14 @@
 package org.asaman.check.update;
 
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.asaman.check.rules.FindingCollector;
 import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.gate.FileTable;
-import org.asaman.gate.Outcome;
-import org.asaman.gate.Reason;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.FindingType;
 import org.asaman.gate.facts.Observation;
@@ -20,16 +17,14 @@ import org.asaman.gate.facts.VerificationFindingDetail;
 
 /// Collects the facts on each file of an update's wheel, or of the sdist that an installer would
 /// build. [SdistEvidence] adds the files of a wheel's sdist.
-///
-/// It runs a build only if builds are allowed and the result could improve a verdict.
 final class UpdateEvidence {
   private final PackageUpdate update;
   private final PreviousRelease previous;
   private final ReleaseSource source;
-  private final FileTracer tracer;
-  private final PreviousFiles previousFiles;
+  final FileTracer tracer;
+  final PreviousFiles previousFiles;
 
-  private final SdistEvidence sdist;
+  final SdistEvidence sdist;
   private final Set<String> unreadableModules;
   private final boolean isRepositoryConfirmed;
   private final Map<String, VerificationFinding> startupFiles;
@@ -54,59 +49,8 @@ final class UpdateEvidence {
     this.startupFiles = findNewStartupFiles();
   }
 
-  /// Collects the facts. Runs the builds that may explain a file, cheapest first: an sdist from the
-  /// commit, a wheel from the sdist without its differences, and a wheel from the commit.
-  List<Observation> collect() throws InterruptedException {
-    List<Observation> files = describeFiles();
-    if (sdist.hasReportedDifferences()
-        && (needsBuild(files) || sdist.needsBuild(files))
-        && source.resources().canBuild()) {
-      source.sdist().orElseThrow().buildSource();
-      files = describeFiles();
-    }
-    List<Observation> sources = tracer.isBuilt ? sdist.describeByBuilding() : sdist.describe(files);
-    if (needsBuild(files) && sdist.buildWithoutUnusedFiles()) {
-      files = describeFiles();
-    }
-    // Do not compile a published wheel's source: users choose `only-binary` to avoid compiling.
-    if (needsBuild(files)
-        && !needsBuild(sources)
-        && tracer.archive.isWheel()
-        && (tracer.isBuilt || !sdist.hasMachineCode())
-        && source.resources().canBuild()) {
-      tracer.buildSource();
-      files = describeFiles();
-    }
-    // Build the old release too. If that build reproduces an old file, a build must also reproduce
-    // the update's version of it, which is then no longer tolerated as a generated file.
-    if (files.stream().anyMatch(this::isGeneratedCodeOrData) && source.resources().canBuild()) {
-      previousFiles.buildOldSource();
-      files = describeFiles();
-    }
-    return Stream.concat(files.stream(), sources.stream()).toList();
-  }
-
-  private boolean needsBuild(List<Observation> files) {
-    return files.stream()
-        .anyMatch(file ->
-            isGeneratedCodeOrData(file)
-                || (file.facts().contains(Fact.DIFFERS)
-                    && FileTable.findRow(file).outcome() == Outcome.STOPPED));
-  }
-
-  /// Whether the file is generated code or data that a build might explain. Excludes type stubs and
-  /// web assets, because a build that runs npm takes minutes to fail without a network.
-  private boolean isGeneratedCodeOrData(Observation file) {
-    return FileTable.findRow(file).reason().isGenerated()
-        && tracer
-            .findInstalledPath(file.path())
-            .filter(path -> GeneratedData.isAsset(tracer.installed, path))
-            .isEmpty();
-  }
-
-  private List<Observation> describeFiles() {
-    return SdistEvidence.markBesideMachineCode(
-        tracer.listPaths().stream().map(this::describe).toList());
+  List<Observation> describeFiles() {
+    return tracer.listPaths().stream().map(this::describe).toList();
   }
 
   /// Collects the facts on one file, for `Gate.decideRelease`. The trace gives `DIFFERS` if neither
@@ -240,7 +184,8 @@ final class UpdateEvidence {
   private VerificationFinding toReported(VerificationFinding finding, Set<Fact> facts) {
     String path = tracer.findInstalledPath(finding.path()).orElse("");
     if (finding.type() == FindingType.NOT_CHECKED
-        && FileTable.TABLE.findRow(facts).reason() == Reason.FIRST_MACHINE_CODE) {
+        && facts.contains(Fact.MACHINE_CODE)
+        && Collections.disjoint(facts, Set.of(Fact.HAD_MACHINE_CODE, Fact.HIDES_MODULE))) {
       return finding.withMessageDetail(
           new VerificationFindingDetail.Remark("it is the package's first machine code"));
     }

@@ -9,7 +9,7 @@
 ///    [ReleaseSource], and [PreviousFiles] compares it with the [PreviousRelease].
 /// 3. [SdistEvidence] adds the files of the wheel's sdist. If asaman has compiled the wheel,
 ///    [CompilerInputFinder] has [RevertedSourceBuilder] build it again without the uncommitted
-///    changes.
+///    changes. [EvidenceRounds] repeats both steps after each build that is worth its cost.
 /// 4. [ReleaseEvidence] adds the facts on the whole release, such as a lost attestation or an
 ///    unexpected dependency (see [HiddenRequirementFinder] and [UnpinnedRequirementFinder]).
 /// 5. [UpdateDescriber] summarizes what the update changes, for the report.

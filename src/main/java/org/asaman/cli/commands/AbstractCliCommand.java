@@ -23,7 +23,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.toml.ParsedTomlCache;
 import org.asaman.host.cache.DiskCacheStore;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.sync.check.WheelChecks;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -127,7 +127,7 @@ public abstract class AbstractCliCommand implements Callable<Integer> {
 
   /// Returns the settings that apply to an input file such as `uv.lock`.
   static List<OptionSetting> readSettingsFor(Path input) {
-    return UnixFileOwnership.readConfigBeside(input).forInput(input).options();
+    return SettingsFiles.beside(input).forInput(input).options();
   }
 
   /// Whether `--output` names the directory of built wheels, like the setting `output`.

@@ -20,7 +20,7 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.host.files.FolderArgumentExpander;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.sync.read.ProjectFinder;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -162,7 +162,7 @@ public final class BuildInputOptions {
             ? ProjectFinder.defaultInput().orElse(findSettingsLookupPath())
             : findSettingsLookupPath();
     // Settings in a `[tool.asaman.sync."FILE"]` table apply only if FILE is the sole input.
-    ProjectConfig settings = UnixFileOwnership.readConfigBeside(file);
+    ProjectConfig settings = SettingsFiles.beside(file);
     return (targetCount > 1 ? settings : settings.forInput(file)).options();
   }
 

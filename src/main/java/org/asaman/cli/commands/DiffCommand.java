@@ -33,6 +33,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Release;
 import org.asaman.gate.facts.ArchiveDifference;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.machinecode.ElfEquivalenceProver;
 import org.asaman.rebuild.service.ReleaseComparer;
@@ -104,7 +105,7 @@ public final class DiffCommand extends AbstractCliCommand {
             .findFirst()
             .map(ProjectDependencyFiles::settingsLookupPath)
             .orElse(Path.of("pyproject.toml"));
-    ProjectConfig config = UnixFileOwnership.readConfigBeside(file);
+    ProjectConfig config = SettingsFiles.beside(file);
     // Take the index options from `[tool.asaman.sync]`, but ignore its `python` setting, because
     // those Python versions may not be installed here.
     return config.forInput(file).options().stream()

@@ -23,7 +23,7 @@ import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.generate.VerifiedFileWriter;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.verifiedfile.OutputFormat;
 import org.asaman.sync.verifiedfile.VerifiedFile;
@@ -146,7 +146,7 @@ public final class GenerateCommand extends AbstractCliCommand {
         "`--output` cannot be used when checking several files",
         Hint.of("remove `--output`, or check one file at a time"));
     Path defaultWheelDirectory =
-        UnixFileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
+        SettingsFiles.beside(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // Only the requirements format can be checked without wheels: a pylock.toml refers to wheels by
     // path.
     boolean skipHashCheck =

@@ -23,7 +23,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.host.platform.LinuxTargetPlatform;
 import org.asaman.host.platform.PythonBuildTarget;
@@ -149,8 +149,7 @@ public final class LockCommand extends AbstractCliCommand {
                 isProjectDirectory
                     ? List.of()
                     : ProjectDependencyFiles.glob(
-                        UnixFileOwnership.readConfigBeside(inputPath).forInput(inputPath).output(),
-                        "*.whl"));
+                        SettingsFiles.beside(inputPath).forInput(inputPath).output(), "*.whl"));
     List<String> droppedOptions =
         BuildLockFile.readSelection(lockFile).options().stream()
             .filter(option -> !request.packages().options().contains(option))

@@ -40,7 +40,6 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -51,7 +50,7 @@ import org.asaman.gate.facts.GitRepositoryCheckResult;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.event.ProgressEvent;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.index.DistributionFile;
 import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.host.python.PythonInterpreter;
@@ -110,8 +109,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
     this.policy =
         VerificationPolicy.of(
             Optional.empty(),
-            UnixFileOwnership.readVerifyConfig(
-                    ProjectDependencyFiles.settingsLookupPath(options.projectFile()))
+            SettingsFiles.forChecksOf(options.projectFile())
                 .verify()
                 .withFlagIf(BooleanVerificationSetting.REPOSITORY, options.requireRepositoryMatch)
                 .withFlagIf(

@@ -44,7 +44,7 @@ import org.asaman.gate.facts.WheelMatchLevel;
 import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.event.ProgressEvent;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.git.LocalGitRevision;
 import org.asaman.rebuild.service.CheckFactory;
 import org.asaman.report.VerificationReport;
@@ -134,7 +134,7 @@ public final class ReviewCommand extends AbstractCliCommand {
   /// Ignores the settings that apply only to builds, such as `[tool.asaman.sync]`.
   @Override
   List<OptionSetting> readSettings() {
-    return UnixFileOwnership.readConfigBeside(settingsLookupPath()).options();
+    return SettingsFiles.beside(settingsLookupPath()).options();
   }
 
   private VerifyTargets findLockFiles() {
@@ -225,7 +225,7 @@ public final class ReviewCommand extends AbstractCliCommand {
             .filter(file -> !realMainFiles.contains(PathCanonicalizer.resolveParent(file)))
             .toList();
     List<Path> allFiles = Stream.concat(mainFiles.stream(), otherFiles.stream()).toList();
-    ProjectConfig config = UnixFileOwnership.readVerifyConfig(settingsLookupPath());
+    ProjectConfig config = SettingsFiles.withWaivers(settingsLookupPath());
     VerifyCommand.checkSamePolicy(mainFiles.stream(), config);
     if (!commonOptions.quiet && !allFiles.isEmpty()) {
       console.status(
@@ -332,7 +332,7 @@ public final class ReviewCommand extends AbstractCliCommand {
     VerificationPolicy policy =
         new VerificationPolicy(
             WheelMatchLevel.COMPILED,
-            UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(file))
+            SettingsFiles.forChecksOf(file)
                 .verify()
                 .withFlagIf(BooleanVerificationSetting.STRICT, strict));
     BuildRequest request =
@@ -364,8 +364,7 @@ public final class ReviewCommand extends AbstractCliCommand {
       Optional.ofNullable(fields.findOption(typed.longestName()))
           .ifPresent(field -> field.setValue(typed.getValue()));
     }
-    ProjectConfig config =
-        UnixFileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(file));
+    ProjectConfig config = SettingsFiles.beside(ProjectDependencyFiles.settingsLookupPath(file));
     try {
       SettingsBinder.bind(selectSettings(config.options()), fields);
     } catch (IllegalArgumentException e) {

@@ -58,7 +58,7 @@ import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.event.SkippedCheckCollector;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.index.FileHasher;
 import org.asaman.rebuild.service.VerifyOptions;
 import org.asaman.rebuild.service.WheelVerificationService;
@@ -281,7 +281,7 @@ public class VerifyCommand extends AbstractCliCommand {
   List<OptionSetting> readSettings() {
     // Ignore `[tool.asaman.sync]`, which configures local builds and does not apply to published
     // wheels.
-    return UnixFileOwnership.readConfigBeside(settingsLookupPath()).options();
+    return SettingsFiles.beside(settingsLookupPath()).options();
   }
 
   private Path settingsLookupPath() {
@@ -433,8 +433,7 @@ public class VerifyCommand extends AbstractCliCommand {
         selectedTargets.dependencyFiles().isEmpty()
             ? defaultSettingsLookupPath()
             : selectedTargets.dependencyFiles().getFirst();
-    ProjectConfig config =
-        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(projectFile));
+    ProjectConfig config = SettingsFiles.forChecksOf(projectFile);
     checkRebuildMode(config);
     Optional<SigningKey> key = signingOptions.readKey(console);
     checkSamePolicy(
@@ -541,7 +540,7 @@ public class VerifyCommand extends AbstractCliCommand {
     List<String> conflicts =
         projectFiles
             .map(ProjectDependencyFiles::settingsLookupPath)
-            .filter(path -> !UnixFileOwnership.readVerifyConfig(path).hasSameVerifyPolicy(config))
+            .filter(path -> !SettingsFiles.withWaivers(path).hasSameVerifyPolicy(config))
             .map(path -> "the settings differ for " + path)
             .distinct()
             .toList();

@@ -14,7 +14,7 @@ import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.BuildLockPaths;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.pins.BuildLockOptions;
 import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.host.process.OperatingSystem;
@@ -58,8 +58,7 @@ final class WheelRepairOptions {
   /// of these options.
   static WheelRepairSettings readPlatSetting(Path input) {
     return new WheelRepairSettings(
-        UnixFileOwnership.readConfigBeside(input).forInput(input).option(SettingKey.PLAT),
-        /* strip= */ false);
+        SettingsFiles.beside(input).forInput(input).option(SettingKey.PLAT), /* strip= */ false);
   }
 
   /// Rejects `--plat` without `--repair`, unless the build is hermetic and so repairs all wheels.

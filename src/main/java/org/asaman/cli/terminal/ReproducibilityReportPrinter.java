@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import org.asaman.check.compare.diff.BuildDifferenceCause;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.gate.Gate;
+import org.asaman.gate.facts.Fact;
 import org.asaman.rebuild.reproducibility.NondeterminismFinding;
 import org.asaman.rebuild.reproducibility.NondeterminismFindingFormatter;
 import org.asaman.rebuild.reproducibility.WheelReproducibilityResult;
@@ -41,7 +43,10 @@ public record ReproducibilityReportPrinter(
         () ->
             JsonReportFormatter.formatReproducibilityReport(
                 AsamanVersion.nameAndVersion(), results));
-    return results.stream().allMatch(WheelReproducibilityResult::isReproducible)
+    return results.stream()
+            .map(result ->
+                result.isReproducible() ? Fact.IS_REPRODUCIBLE : Fact.DIFFERS_FROM_REBUILD)
+            .allMatch(Gate::passes)
         ? ExitCode.OK
         : ExitCode.FAILED;
   }

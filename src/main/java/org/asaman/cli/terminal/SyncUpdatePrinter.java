@@ -18,7 +18,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.report.TextReportSink;
 import org.asaman.report.VerificationReport;
 import org.asaman.report.VerificationReportTextPrinter;
@@ -51,7 +51,7 @@ public record SyncUpdatePrinter(
   }
 
   private PackageSettingsFile settingsFile() {
-    return UnixFileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(input))
+    return SettingsFiles.beside(ProjectDependencyFiles.settingsLookupPath(input))
         .orDefaultIfFileMissing()
         .settingsFile();
   }

@@ -11,6 +11,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.index.http.Urls;
 
 /// Checks that `uv.lock` takes each direct dependency from the URL, repository, path or index that
 /// `[tool.uv.sources]` or the requirement itself names.
@@ -179,6 +180,6 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
   }
 
   private static String stripCredentialsAndFragment(String url) {
-    return url.replaceFirst("//[^/]*@", "//").replaceFirst("#.*", "");
+    return Urls.withoutCredentials(url).replaceFirst("#.*", "");
   }
 }

@@ -159,6 +159,9 @@ public enum Fact {
   // The comparison of a whole wheel with its sdist.
   /// The check of updates has judged every file of the wheel.
   IS_JUDGED_AS_UPDATE,
+  /// asaman or a trusted builder has built the sdist, and compared the two wheels.
+  IS_REBUILT,
+
   /// The comparison is at least as close as the `require` setting asks. For a wheel without an
   /// sdist, that is the comparison with its commit.
   HAS_REQUIRED_LEVEL,
@@ -172,6 +175,16 @@ public enum Fact {
   IS_QUARANTINED,
   /// The file is not the published one, or was changed after its installation.
   IS_ALTERED,
+  /// The changed file is one of the user's own project, whose backend may use a layout that asaman
+  /// does not know.
+  IS_OF_OWN_PROJECT,
+
+  /// The changed file is the configuration of an environment whose Python asaman knows.
+  HAS_KNOWN_PYTHON,
+
+  /// Each rebuild under other conditions gave the same wheel.
+  IS_REPRODUCIBLE,
+
   /// A build or a generated file does not follow from the files that the user reviews.
   HAS_OTHER_INPUTS,
   /// An index or a tool did not answer, or the run is offline.
@@ -219,6 +232,15 @@ public enum Fact {
   VERIFIED_NOTHING,
   /// Only the build lock and an offline bundle of unknown hash vouch for an input of a build.
   HAS_UNTRUSTED_INPUTS,
+  /// The sync runs with `--locked`, so it installs only what the committed verified file lists.
+  IS_LOCKED_SYNC,
+
+  /// The settings turn the check of updates off.
+  UPDATE_CHECK_IS_OFF,
+
+  /// The project's first sync takes the older releases of its lock without a comparison.
+  TRUSTS_FIRST_PINS,
+
   /// An online run would prove more than this offline run.
   SKIPPED_ONLINE_CHECKS;
 

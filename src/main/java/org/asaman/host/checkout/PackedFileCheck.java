@@ -22,7 +22,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.process.OperatingSystem;
 import org.asaman.host.sdist.SourceTree;
 
@@ -83,7 +83,7 @@ public final class PackedFileCheck {
     this.root = workTree.map(GitWorkTree::root).orElse(project);
     this.hasRepository = workTree.isPresent();
     this.forRelease = forRelease;
-    this.config = UnixFileOwnership.readConfigIn(project);
+    this.config = SettingsFiles.in(project);
     this.wheelFolders =
         Stream.concat(
                 Stream.of(project.resolve("wheels")),

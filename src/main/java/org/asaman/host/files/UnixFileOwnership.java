@@ -10,14 +10,10 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Objects;
-import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.snapshot.InputFile;
 import org.jspecify.annotations.Nullable;
 
 /// Checks file owners and write permissions, to guard against other users of a shared machine. On a
@@ -30,32 +26,6 @@ public final class UnixFileOwnership {
   private static final int STICKY_BIT = 01000;
 
   private UnixFileOwnership() {}
-
-  /// Reads the asaman configuration that applies to `userPath`, an input file such as
-  /// `requirements.txt`. Throws if another user may have planted the configuration file, which is
-  /// possible in shared folders such as `/tmp`.
-  public static ProjectConfig readConfigBeside(Path userPath) {
-    return ConfigReader.readForInput(userPath, configFile -> requireTrusted(configFile, userPath));
-  }
-
-  /// Reads the asaman configuration file in a project folder. Throws if another user may have
-  /// planted the file, which is possible in shared folders such as `/tmp`.
-  public static ProjectConfig readConfigIn(Path folder) {
-    return ConfigReader.readFromFolder(folder, configFile -> requireTrusted(configFile, folder));
-  }
-
-  /// Reads the settings for `asaman verify` from the folder that contains `userPath`. Also reads
-  /// `asaman-accepted.toml`, which lists the verification problems that the user has chosen to
-  /// ignore.
-  public static ProjectConfig readVerifyConfig(Path userPath) {
-    ProjectConfig config = readConfigBeside(userPath);
-    Path file = AcceptedFindingsFile.pathFor(userPath);
-    if (InputFile.of(file).exists()) {
-      requireTrusted(file, userPath);
-    }
-    return config.withVerify(
-        config.verify().withAcceptedFindings(AcceptedFindingsFile.read(file).findings()));
-  }
 
   /// Throws if another user may have planted `file`. The trusted owners are the current user, root
   /// and the owner of `userPath`.

@@ -38,6 +38,7 @@ import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.host.index.settings.PackageManagerConfigReader;
 import org.asaman.host.index.settings.PipConfigReader;
@@ -150,7 +151,7 @@ public final class PipAndUvSettingsReader {
             .map(match -> ProjectName.of(match.group(1)))
             .collect(Collectors.toSet());
     return new PipAndUvSettingsReader(file, List.of(), environment, markers)
-        .read(UnixFileOwnership.readConfigBeside(file), List.of(), nonIndexPackages);
+        .read(SettingsFiles.beside(file), List.of(), nonIndexPackages);
   }
 
   /// Sets aside the settings that `action` reads from the user's own configuration, and warns of

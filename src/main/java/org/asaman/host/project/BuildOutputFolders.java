@@ -12,7 +12,7 @@ import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 
 /// Detects whether a folder holds wheels that asaman built, such as a project's `wheels`.
 public final class BuildOutputFolders {
@@ -23,8 +23,7 @@ public final class BuildOutputFolders {
   public static boolean isOutputFolder(Path folder) {
     Path projectFolder = findProjectFolder();
     Optional<String> configuredOutput =
-        UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml"))
-            .option(SettingKey.OUTPUT);
+        SettingsFiles.beside(projectFolder.resolve("pyproject.toml")).option(SettingKey.OUTPUT);
     Path output =
         configuredOutput.map(Path::of).orElse(projectFolder.resolve(ProjectConfig.NONE.output()));
     return hasBuildRecords(folder)

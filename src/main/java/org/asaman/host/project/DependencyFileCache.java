@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.applock.PipCompileCommand;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -27,9 +28,10 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.host.concurrent.ComputeOnceMap;
 import org.asaman.host.concurrent.Lazy;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.packagemanager.PackageManagerBuildConfig;
 import org.asaman.host.packagemanager.PipAndUvSettingsReader;
+import org.asaman.host.packagemanager.UvConfigFiles;
 
 /// Caches parsed requirements files, lock files and settings, so that one command parses each file
 /// only once.
@@ -87,8 +89,14 @@ public class DependencyFileCache {
             });
   }
 
+  /// Prepares to compare a lock with the manifest that it was made from.
+  public OutdatedLockCheck checkLock(Path file, Map<String, String> markers) {
+    return new OutdatedLockCheck(
+        parse(file), markers, () -> UvConfigFiles.readForLock(file, environment));
+  }
+
   public ProjectConfig readConfig(Path file) {
-    return configs.get(file, () -> UnixFileOwnership.readConfigBeside(file));
+    return configs.get(file, () -> SettingsFiles.beside(file));
   }
 
   /// Throws if the packages are selected for building, and a lock is limited to other systems.

@@ -25,7 +25,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.pins.BuildLockOptions;
 import org.asaman.host.process.ExecutableSearchPath;
 import org.asaman.host.process.OperatingSystem;
@@ -217,7 +217,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
 
   private static Optional<PythonPreference> findSyncedPreference(Path input) {
     return ExceptionTranslator.tryFind(() -> {
-      ProjectConfig settings = UnixFileOwnership.readConfigBeside(input);
+      ProjectConfig settings = SettingsFiles.beside(input);
       return settings
           .findSyncConfig(input)
           .map(table -> BuildLockOptions.of(table, settings).minorVersions())

@@ -28,7 +28,6 @@ import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.check.review.LockedUpdatesCheck;
 import org.asaman.check.review.PublishedUpdateCheck;
 import org.asaman.check.review.UpdateCheckRunner;
-import org.asaman.check.review.UpdateRequirementsCheck;
 import org.asaman.check.update.RiskyPackageUpdateDetector;
 import org.asaman.check.venv.VenvBaseInterpreter;
 import org.asaman.formats.config.BooleanVerificationSetting;
@@ -213,12 +212,12 @@ final class PublishedWheelVerificationRunner {
   private void addUpdateResults(List<WheelVerificationResult> results) throws InterruptedException {
     ProjectDifference changes = targets.difference().orElseThrow();
     LockedUpdatesCheck check =
-        new LockedUpdatesCheck(targets, python, updateCheck, options.checksAllPlatforms());
+        new LockedUpdatesCheck(
+            targets, parsedFiles, python, updateCheck, options.checksAllPlatforms());
     for (PublishedUpdateCheck.CheckedRelease release :
-        new UpdateRequirementsCheck(targets, parsedFiles, python, fetcher)
-            .run(
-                check.run(
-                    targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList()))) {
+        check.run(
+            targets.dependencies().stream().filter(changes::mayAllowNewFiles).toList(),
+            new HashMap<>())) {
       if (release.updates().isEmpty()) {
         // No file of the release was checked as an update, as after a failed lookup. Report why.
         results.addAll(

@@ -102,7 +102,7 @@ final class VenvToWheelhouseComparer {
             false,
             Optional.empty(),
             List.of(),
-            /* hasVerifiedNothing= */ false,
+            Set.of(),
             /* changes= */ List.of()));
   }
 

@@ -4,11 +4,11 @@ import java.util.Optional;
 import org.asaman.build.request.BuildRequest;
 import org.asaman.check.compare.diff.MachineCodeProver;
 import org.asaman.check.input.PublishedDistributionFetcher;
-import org.asaman.check.result.VerificationStrictness;
 import org.asaman.check.result.policy.VerificationPolicy;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.gate.VerificationStrictness;
 
 /// The options for a [WheelVerificationService].
 ///

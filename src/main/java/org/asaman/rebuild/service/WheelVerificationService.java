@@ -51,6 +51,7 @@ import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
+import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.GitRepositoryCheckResult;
 import org.asaman.gate.facts.VerificationFinding;
 import org.asaman.gate.facts.VerificationResultCause;
@@ -172,7 +173,7 @@ public record WheelVerificationService(
             .allMatch(result ->
                 result.hasCause(VerificationResultCause.NO_WHEEL)
                     && result.repositoryCheck().isEmpty())) {
-      coverage = coverage.withNothingVerified();
+      coverage = coverage.withFact(Fact.VERIFIED_NOTHING);
     }
     return new Findings(comparisons, coverage, targets);
   }

@@ -31,6 +31,8 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.gate.Gate;
+import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.FindingType;
 import org.asaman.gate.facts.VerificationFinding;
 import org.asaman.gate.facts.VerificationMessageFormatter;
@@ -396,8 +398,7 @@ public final class InstallStep {
     return VirtualEnvironment.of(venv.folder(), snapshot, fileFacts);
   }
 
-  /// Throws if the environment differs from the wheels. A difference in the user's own project is
-  /// only a warning, because its build backend may use a layout that asaman does not know.
+  /// Throws if the environment differs from the wheels, and warns of what the gate tolerates.
   private void requireClean(
       VenvDifferences drift, List<WheelFile> differing, List<VerificationFinding> strays) {
     List<String> errors = new ArrayList<>();
@@ -406,7 +407,9 @@ public final class InstallStep {
         .configProblem()
         .map(problem -> problem.withSummary(configFile + " " + problem.summary()))
         .ifPresent(
-            drift.hasKnownInterpreter() ? log::warn : problem -> errors.add(problem.summary()));
+            drift.hasKnownInterpreter() && Gate.passes(Fact.IS_ALTERED, Fact.HAS_KNOWN_PYTHON)
+                ? log::warn
+                : problem -> errors.add(problem.summary()));
     drift
         .findingsByRelease()
         .forEach((release, findings) -> {
@@ -414,7 +417,8 @@ public final class InstallStep {
               release.displayName()
                   + ": "
                   + VerificationMessageFormatter.summarizeWorstFinding(findings);
-          if (environment.firstPartyReleases().contains(release)) {
+          if (environment.firstPartyReleases().contains(release)
+              && Gate.passes(Fact.IS_ALTERED, Fact.IS_OF_OWN_PROJECT)) {
             log.warn(
                 Message.of("cannot verify the installed files of your own project")
                     .withCause(line)
@@ -437,7 +441,7 @@ public final class InstallStep {
   }
 
   private void failIfAny(List<String> errors) {
-    if (!errors.isEmpty()) {
+    if (!errors.isEmpty() && !Gate.passes(Fact.IS_ALTERED)) {
       throw AsamanException.outdated(
           venv.folder(),
           "the environment has files that do not match your wheels",

@@ -16,7 +16,6 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.packagemanager.UvConfigFiles;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
 /// anything.
@@ -65,10 +64,7 @@ public record OutdatedInputCheck(SyncProject project, ProgressListener listener)
   public static OutdatedLockCheck requireCurrentLock(SyncProject project) {
     SyncRequest request = project.request();
     OutdatedLockCheck drift =
-        new OutdatedLockCheck(
-            project.input(),
-            project.targets().getFirst().markers(),
-            () -> UvConfigFiles.readForLock(request.input(), project.files().environment()));
+        project.files().checkLock(request.input(), project.targets().getFirst().markers());
     Optional<Message> problem = drift.describeProblem(oldestPython(project));
     if (problem.isEmpty()) {
       return drift;

@@ -23,6 +23,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.files.UnixFileOwnership;
 
 /// Finds the lock or requirements files of the project in a folder.
@@ -54,7 +55,7 @@ public final class ProjectFinder {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
-          && !UnixFileOwnership.readConfigIn(nearest).syncConfigs().isEmpty()
+          && !SettingsFiles.in(nearest).syncConfigs().isEmpty()
           && BuildLockPaths.findLockedInputs(folder).isEmpty()
           && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
@@ -171,8 +172,8 @@ public final class ProjectFinder {
   public static List<ProjectConfig> settingsIn(Path folder) {
     Path nested = folder.resolve("requirements");
     return ProjectRootFinder.hasSettings(nested)
-        ? List.of(UnixFileOwnership.readConfigIn(folder), UnixFileOwnership.readConfigIn(nested))
-        : List.of(UnixFileOwnership.readConfigIn(folder));
+        ? List.of(SettingsFiles.in(folder), SettingsFiles.in(nested))
+        : List.of(SettingsFiles.in(folder));
   }
 
   /// Returns the file in the current folder that `lock`, `build` and `bundle` use by default.

@@ -18,7 +18,7 @@ import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.VenvRedirect;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.pins.BuildLockOptions;
 import org.asaman.sync.verifiedfile.OutputFormat;
 
@@ -56,7 +56,7 @@ public record ProjectLayout(
         (source == ChoiceSource.DERIVED_TABLE && root.syncConfigs().isEmpty())
             || InlineScriptMetadata.readForLock(input).isPresent();
     ProjectConfig settings =
-        besideInput ? UnixFileOwnership.readConfigBeside(input) : root.orDefaultIfFileMissing();
+        besideInput ? SettingsFiles.beside(input) : root.orDefaultIfFileMissing();
     return new ProjectLayout(
         input,
         settings.forInput(input),
@@ -66,12 +66,12 @@ public record ProjectLayout(
   }
 
   public static ProjectLayout of(Path input) {
-    return of(input, UnixFileOwnership.readConfigIn(ProjectRootFinder.settingsFolder(input)));
+    return of(input, SettingsFiles.in(ProjectRootFinder.settingsFolder(input)));
   }
 
   /// Returns the choices of a file that `asaman sync` manages, and the defaults for any other.
   public static DependencySelectionOptions readSyncChoice(Path input) {
-    ProjectLayout layout = of(input, UnixFileOwnership.readConfigBeside(input));
+    ProjectLayout layout = of(input, SettingsFiles.beside(input));
     return layout.isManaged() ? layout.storedChoice() : DependencySelectionOptions.DEFAULT;
   }
 

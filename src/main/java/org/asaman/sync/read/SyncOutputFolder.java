@@ -22,7 +22,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.host.checkout.GeneratedDirectoryDetector;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.project.BuildOutputFolders;
 import org.asaman.host.project.WheelWithBuildRecord;
 import org.asaman.sync.verifiedfile.OutputFormat;
@@ -163,7 +163,7 @@ public record SyncOutputFolder(
   }
 
   private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
-    ProjectConfig settings = UnixFileOwnership.readConfigIn(root);
+    ProjectConfig settings = SettingsFiles.in(root);
     List<ProjectLayout> synced =
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
     boolean isDefault =

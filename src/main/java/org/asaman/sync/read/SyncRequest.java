@@ -25,10 +25,9 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.BuildLockPaths;
 import org.asaman.formats.project.InlineScriptMetadata;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.pins.BuildLockOptions;
 import org.asaman.host.pins.WheelRepairSettings;
 
@@ -211,7 +210,7 @@ public record SyncRequest(
 
   /// Reads the settings and accepted findings as they are now, as the sync may have changed them.
   public ProjectConfig readVerifyConfig() {
-    return UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(input()));
+    return SettingsFiles.forChecksOf(input());
   }
 
   public VerificationPolicy readPolicy() {

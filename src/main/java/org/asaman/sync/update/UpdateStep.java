@@ -22,6 +22,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.OnlineCheck;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.gate.facts.Fact;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
@@ -33,9 +34,6 @@ import org.asaman.sync.verifiedfile.CheckComment;
 
 /// Runs the update check in `asaman sync`. The sync hands its verdicts to the gate.
 public final class UpdateStep {
-  private static final VerificationRunResult NOTHING_CHECKED =
-      new VerificationRunResult(List.of(), VerificationScope.NONE);
-
   private final WheelBuildService engine;
   private final SyncLog log;
   private final boolean checksAll;
@@ -61,10 +59,12 @@ public final class UpdateStep {
     VerificationRunResult others = DirectReferenceCheck.run(plan, engine.store());
     return new VerificationRunResult(
         Stream.of(releases, others).flatMap(run -> run.evaluatedWheels().stream()).toList(),
-        VerificationScope.NONE.withChanges(
-            Stream.of(releases, others)
-                .flatMap(run -> run.coverage().changes().stream())
-                .toList()));
+        releases
+            .coverage()
+            .withChanges(
+                Stream.of(releases, others)
+                    .flatMap(run -> run.coverage().changes().stream())
+                    .toList()));
   }
 
   private VerificationRunResult checkReleases(SyncPlan plan) throws InterruptedException {
@@ -74,13 +74,13 @@ public final class UpdateStep {
     if (request.locked()) {
       checkComments.putAll(listed.checkComments());
       reportPending(request);
-      return NOTHING_CHECKED;
+      return unchecked(Fact.IS_LOCKED_SYNC);
     }
     VerificationConfig settings = request.layout().rootSettings().verify();
     boolean isEnabled = settings.checksUpdates();
     Map<Release, List<PlannedWheel>> updates = UpdateBaseline.groupByRelease(plan);
     if (!isEnabled && listed.checkComments().isEmpty()) {
-      return NOTHING_CHECKED;
+      return unchecked(Fact.UPDATE_CHECK_IS_OFF);
     }
     UpdateBaseline baseline = UpdateBaseline.ofWorkingTree(plan, engine.store());
     baseline.saveFirstPins();
@@ -95,7 +95,7 @@ public final class UpdateStep {
       leaveToBacklog(updates, listed);
     }
     if (updates.isEmpty()) {
-      return NOTHING_CHECKED;
+      return new VerificationRunResult(List.of(), VerificationScope.NONE);
     }
     ProjectUpdateCheck check =
         new ProjectUpdateCheck(
@@ -118,7 +118,12 @@ public final class UpdateStep {
     if (isEnabled && !updates.isEmpty()) {
       log.skippedOffline(OnlineCheck.REPOSITORIES);
     }
-    return NOTHING_CHECKED;
+    return unchecked(isEnabled ? Fact.SKIPPED_ONLINE_CHECKS : Fact.UPDATE_CHECK_IS_OFF);
+  }
+
+  /// Returns the result of a sync that compares no update. The gate judges its reason.
+  private static VerificationRunResult unchecked(Fact reason) {
+    return new VerificationRunResult(List.of(), VerificationScope.NONE.withFact(reason));
   }
 
   /// Takes out the releases that the verified file already lists. The check of the backlog can
@@ -182,7 +187,10 @@ public final class UpdateStep {
             results,
             policy,
             check.plan().project(),
-            VerificationScope.NONE.withChanges(baseline.compare(updates).listChanges()));
+            (trusted.isEmpty()
+                    ? VerificationScope.NONE
+                    : VerificationScope.NONE.withFact(Fact.TRUSTS_FIRST_PINS))
+                .withChanges(baseline.compare(updates).listChanges()));
     if (!run.passes()) {
       return run;
     }

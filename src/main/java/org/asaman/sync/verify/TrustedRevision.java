@@ -29,7 +29,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.event.ProgressListener;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.packagemanager.PackageManagerBuildConfig;
 import org.asaman.host.packagemanager.PipAndUvSettingsReader;
 import org.asaman.sync.check.WithdrawnReleaseCheck;
@@ -100,7 +100,7 @@ record TrustedRevision(
     SyncRevision base = new SyncRevision(copy, request);
     Optional<ProjectConfig> before = base.readSettings();
     ProjectConfig now =
-        UnixFileOwnership.readVerifyConfig(
+        SettingsFiles.withWaivers(
             PathCanonicalizer.resolveParent(
                 Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file())));
     Optional<MultiTargetBuildLock> lock =

@@ -16,7 +16,7 @@ import org.asaman.build.toolchain.TargetSystem;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.host.cache.DiskCacheStore;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.python.PythonInterpreter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +40,7 @@ final class RemoteExecutionOptionsTest {
   private List<ProjectConfig> loadSettings(String toml) throws Exception {
     Path requirements = Files.writeString(tempDir.resolve("requirements.txt"), "");
     Path _ = Files.writeString(tempDir.resolve("asaman.toml"), toml);
-    return List.of(UnixFileOwnership.readConfigBeside(requirements));
+    return List.of(SettingsFiles.beside(requirements));
   }
 
   private Optional<Server> selectServer(

@@ -13,7 +13,7 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.ClasspathResources;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.platform.LinuxTargetPlatform;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +32,7 @@ final class HermeticBuildRulesTest {
     return rules
         .defaults(LinuxTargetPlatform.BUILD_HOST)
         .mergeWithUserConfig(
-            UnixFileOwnership.readConfigBeside(folder.resolve("r.txt"))
+            SettingsFiles.beside(folder.resolve("r.txt"))
                 .forPackage(release.name(), release.version()),
             InstallerBuildSettings.NONE,
             release);

@@ -15,7 +15,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 
 /// Reads the user's `[packages.NAME]` settings for building an sdist from a project folder.
 ///
@@ -28,7 +28,7 @@ public final class SdistBuildSettingsReader {
   static PackageBuildConfig read(
       Path projectFolder, String directory, Map<String, String> hostEnvironment) {
     Path pyproject = projectFolder.resolve("pyproject.toml");
-    ProjectConfig config = UnixFileOwnership.readConfigBeside(pyproject);
+    ProjectConfig config = SettingsFiles.beside(pyproject);
     Release placeholder = SourcePackage.PLACEHOLDER_RELEASE;
     Optional<ProjectName> declaredName = Optional.empty();
     if (!config.packageEntries().isEmpty() && Files.isRegularFile(pyproject)) {

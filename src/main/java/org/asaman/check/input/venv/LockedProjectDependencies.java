@@ -21,6 +21,7 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.files.UnixFileOwnership;
 import org.asaman.host.index.SdistCandidate;
 
@@ -44,7 +45,7 @@ public record LockedProjectDependencies(
     List<Path> lockFiles =
         Stream.concat(
                 DependencyFileFinder.findForAllGroups(projectDirectory).stream(),
-                UnixFileOwnership.readConfigIn(projectDirectory).syncConfigs().stream()
+                SettingsFiles.in(projectDirectory).syncConfigs().stream()
                     .map(SyncCommandConfig::input)
                     .filter(Files::isRegularFile))
             .distinct()

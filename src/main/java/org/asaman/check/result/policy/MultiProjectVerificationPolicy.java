@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.asaman.check.result.VerificationScope;
-import org.asaman.check.result.VerificationStrictness;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.gate.VerificationStrictness;
 import org.asaman.gate.facts.DistributionFileId;
 
 /// Applies one verification policy to several projects, each with its own accepted findings. A

@@ -4,8 +4,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.check.result.VerificationScope;
-import org.asaman.check.result.VerificationStrictness;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.BooleanVerificationSetting;
@@ -13,6 +13,7 @@ import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.gate.Gate;
 import org.asaman.gate.Verdict;
+import org.asaman.gate.VerificationStrictness;
 import org.asaman.gate.Waiver;
 import org.asaman.gate.WheelTable;
 import org.asaman.gate.facts.DistributionFileId;
@@ -77,7 +78,7 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
   }
 
   public WheelVerificationVerdict evaluate(WheelVerificationResult originalResult) {
-    WheelVerificationResult wheel = strictness().apply(originalResult);
+    WheelVerificationResult wheel = originalResult.ratedAt(strictness());
     DistributionFileId file = wheel.artifact();
     Gate gate =
         new Gate(
@@ -115,8 +116,16 @@ public record VerificationPolicy(WheelMatchLevel requiredLevel, VerificationConf
 
     boolean matchesCommit =
         repository.filter(decision -> decision.remainingResult().isVerified()).isPresent();
+    Stream<Observation> observations =
+        wheel
+            .statedFact()
+            .map(stated -> Stream.of(Observation.of(Set.of(stated.fact()))))
+            .orElseGet(() ->
+                Stream.concat(
+                    WheelFacts.ofComparison(wheel, matchesCommit).measure(requiredLevel).stream(),
+                    WheelFacts.ofRemarks(wheel).stream()));
     List<Verdict> verdicts =
-        WheelFacts.ofComparison(wheel, requiredLevel, matchesCommit).stream()
+        observations
             .map(observation ->
                 gate.decide(
                     WheelTable.TABLE,

@@ -13,6 +13,7 @@ import org.asaman.check.result.WheelPublicationInfo;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.check.result.recipe.BuildInputOrigin;
 import org.asaman.gate.JudgedWheel;
+import org.asaman.gate.WheelComparison;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.GitRepositoryCheckResult;
 import org.asaman.gate.facts.Observation;
@@ -49,30 +50,37 @@ final class WheelFacts {
         wheel.update().flatMap(UpdateCheckResult::lockedRelease));
   }
 
-  /// Returns the observations on the comparison of a wheel with its sdist: one for each differing
-  /// file, and one for the whole wheel unless those files are all that is wrong.
+  /// Describes the comparison of a wheel with its sdist.
   ///
   /// @param matchesCommit whether the release matches its commit, which can stand in for a missing
   ///   sdist
-  static List<Observation> ofComparison(
-      WheelVerificationResult wheel, WheelMatchLevel requiredLevel, boolean matchesCommit) {
-    if (wheel.statedFact().isPresent()) {
-      return List.of(Observation.of(Set.of(wheel.statedFact().get().fact())));
-    }
-    Set<Fact> facts = describe(wheel, requiredLevel, matchesCommit);
+  static WheelComparison ofComparison(WheelVerificationResult wheel, boolean matchesCommit) {
+    WheelToSdistComparisonResult comparison = wheel.wheelComparison();
+    Optional<WheelMatchLevel> level =
+        switch (comparison) {
+          case RebuildCheckResult rebuild -> Optional.of(rebuild.matchLevel());
+          case QuickVerificationResult quickCheck -> Optional.of(toMatchLevel(quickCheck));
+          case VerificationNotRunResult _ ->
+              Optional.of(bestLevelWithoutRebuild(wheel.artifact().isPlatformSpecificWheel()))
+                  .filter(_ ->
+                      wheel.isComparedWithCommit()
+                          && matchesCommit
+                          && wheel.builderResults().stream()
+                              .allMatch(TrustedBuilderResults::reachesQuorum)
+                          && !wheel.hasCause(VerificationResultCause.QUARANTINED));
+        };
+    return new WheelComparison(
+        describe(wheel),
+        level,
+        computeLevelIgnoringMismatches(comparison),
+        wheel.effectiveWheelComparison().findings().stream()
+            .filter(VerificationFinding::isMismatch)
+            .toList());
+  }
+
+  /// Returns what else has been seen in a wheel, whatever its comparison says.
+  static List<Observation> ofRemarks(WheelVerificationResult wheel) {
     List<Observation> observations = new ArrayList<>();
-    if (!facts.contains(Fact.HAS_REQUIRED_LEVEL)) {
-      wheel.effectiveWheelComparison().findings().stream()
-          .filter(VerificationFinding::isMismatch)
-          .forEach(finding ->
-              observations.add(
-                  Observation.of(finding, facts).withAddedFacts(Set.of(Fact.DIFFERS))));
-    }
-    if (observations.isEmpty()
-        || !computeLevelIgnoringMismatches(wheel.wheelComparison())
-            .isAtLeastAsGoodAs(requiredLevel)) {
-      observations.add(Observation.of(facts));
-    }
     if (wheel.hasCause(VerificationResultCause.OTHER_INSTRUCTIONS)) {
       observations.add(Observation.of(Set.of(Fact.HAS_OTHER_INSTRUCTIONS)));
     }
@@ -84,32 +92,18 @@ final class WheelFacts {
     return List.copyOf(observations);
   }
 
-  private static Set<Fact> describe(
-      WheelVerificationResult wheel, WheelMatchLevel requiredLevel, boolean matchesCommit) {
-    WheelToSdistComparisonResult comparison = wheel.wheelComparison();
+  private static Set<Fact> describe(WheelVerificationResult wheel) {
     Optional<TrustedBuilderResults> shortVotes =
         wheel.builderResults().filter(votes -> !votes.reachesQuorum());
     boolean isDirect = wheel.hasCause(VerificationResultCause.DIRECT_REFERENCE);
     Set<Fact> facts = EnumSet.noneOf(Fact.class);
-    switch (comparison) {
-      case RebuildCheckResult rebuild -> {
-        Fact.HAS_REQUIRED_LEVEL.addIf(rebuild.matchLevel().isAtLeastAsGoodAs(requiredLevel), facts);
-        Fact.DIFFERS.addIf(!facts.contains(Fact.HAS_REQUIRED_LEVEL), facts);
-        Fact.LACKS_QUORUM.addIf(
-            shortVotes.isPresent() && facts.contains(Fact.HAS_REQUIRED_LEVEL), facts);
+    switch (wheel.wheelComparison()) {
+      case RebuildCheckResult _ -> {
+        facts.add(Fact.IS_REBUILT);
+        Fact.LACKS_QUORUM.addIf(shortVotes.isPresent(), facts);
       }
-      case QuickVerificationResult quickCheck ->
-          Fact.HAS_REQUIRED_LEVEL.addIf(
-              toMatchLevel(quickCheck).isAtLeastAsGoodAs(requiredLevel), facts);
+      case QuickVerificationResult _ -> {}
       case VerificationNotRunResult _ -> {
-        WheelMatchLevel level = bestLevelWithoutRebuild(wheel.artifact().isPlatformSpecificWheel());
-        Fact.HAS_REQUIRED_LEVEL.addIf(
-            wheel.isComparedWithCommit()
-                && matchesCommit
-                && shortVotes.isEmpty()
-                && level.isAtLeastAsGoodAs(requiredLevel)
-                && !wheel.hasCause(VerificationResultCause.QUARANTINED),
-            facts);
         Fact.HAS_NOTHING_TO_COMPARE.addIf(
             wheel.hasCause(VerificationResultCause.NO_WHEEL)
                 || wheel.hasLockStatus(BuildInputOrigin.LockStatus.HASH_ONLY),

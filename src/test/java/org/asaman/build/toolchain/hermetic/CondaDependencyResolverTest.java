@@ -39,7 +39,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.host.cache.CachePolicy;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.files.FilePermissions;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.index.IndexConfiguration;
 import org.asaman.host.index.PackageIndexClient;
 import org.asaman.host.index.registry.CondaChannelClient;
@@ -185,7 +185,7 @@ final class CondaDependencyResolverTest {
           new SourceFetcher(store, index, _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"))
               .fetch(
                   new SdistFetchRequest.LocalFile(
-                      sdist, UnixFileOwnership.readConfigBeside(folder.resolve("r.txt"))));
+                      sdist, SettingsFiles.beside(folder.resolve("r.txt"))));
       PinnedToolchain sharedToolchain =
           toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =

@@ -20,7 +20,7 @@ import org.asaman.gate.facts.VerificationFinding;
 import org.asaman.gate.facts.VerificationResultCause;
 import org.asaman.gate.facts.WheelMatchLevel;
 import org.asaman.gate.facts.WheelToSdistComparisonResult;
-import org.asaman.host.files.UnixFileOwnership;
+import org.asaman.host.files.SettingsFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,8 +41,7 @@ class VerificationPolicyTest {
         "[verify]\nallow = [{ package = 'tool==1.0', result = '%s', sha256 = '%s', reason = 'read' }]\n"
             .formatted(result, sha256));
     return VerificationPolicy.of(
-        Optional.empty(),
-        UnixFileOwnership.readConfigBeside(directory.resolve("requirements.txt")).verify());
+        Optional.empty(), SettingsFiles.beside(directory.resolve("requirements.txt")).verify());
   }
 
   @ParameterizedTest
@@ -133,7 +132,7 @@ class VerificationPolicyTest {
                 WheelPublicationInfo.INDEX_NOT_QUERIED.withYankReasonAndCapabilities(
                     Optional.empty(), List.of(finding)));
     VerificationConfig config =
-        UnixFileOwnership.readVerifyConfig(directory.resolve("requirements.txt"))
+        SettingsFiles.withWaivers(directory.resolve("requirements.txt"))
             .verify()
             .withFlagIf(BooleanVerificationSetting.STRICT, true);
     VerificationPolicy policy = VerificationPolicy.of(Optional.empty(), config);

@@ -1,4 +1,4 @@
-package org.asaman.check.result;
+package org.asaman.gate;
 
 import java.util.List;
 import org.asaman.gate.facts.VerificationFinding;
@@ -31,31 +31,25 @@ public enum VerificationStrictness {
     return hasHarmlessDifferences && this != DEFAULT ? WheelMatchLevel.DIFFERS : matchLevel;
   }
 
-  /// Converts the result's minor findings into failures if this strictness is above `DEFAULT`.
-  public WheelVerificationResult apply(WheelVerificationResult originalResult) {
-    WheelVerificationResult escalatedResult =
-        this == DEFAULT
-            ? originalResult
-            : originalResult.mapFindings(VerificationStrictness::escalateMinorFindings);
-    WheelToSdistComparisonResult comparison = escalatedResult.wheelComparison();
+  /// Returns the comparison with the level that it has at this strictness.
+  public WheelToSdistComparisonResult rate(WheelToSdistComparisonResult comparison) {
     WheelMatchLevel matchLevel =
         computeEffectiveMatchLevel(comparison.matchLevel(), comparison.passesWithMinorFindings());
     return matchLevel == comparison.matchLevel()
-        ? escalatedResult
-        : escalatedResult.withWheelComparison(
-            WheelToSdistComparisonResult.of(
-                matchLevel,
-                comparison.findings().isEmpty()
-                    ? comparison.summary()
-                    : VerificationMessageFormatter.summarizeWorstFinding(comparison.findings()),
-                comparison.causes(),
-                comparison.remarks(),
-                comparison.findings()));
+        ? comparison
+        : WheelToSdistComparisonResult.of(
+            matchLevel,
+            comparison.findings().isEmpty()
+                ? comparison.summary()
+                : VerificationMessageFormatter.summarizeWorstFinding(comparison.findings()),
+            comparison.causes(),
+            comparison.remarks(),
+            comparison.findings());
   }
 
-  private static List<VerificationFinding> escalateMinorFindings(
-      List<VerificationFinding> findings) {
-    return findings.stream().noneMatch(VerificationFinding::isMinor)
+  /// Turns the minor findings into failures if this strictness is above `DEFAULT`.
+  public List<VerificationFinding> rate(List<VerificationFinding> findings) {
+    return this == DEFAULT || findings.stream().noneMatch(VerificationFinding::isMinor)
         ? findings
         : findings.stream()
             .map(VerificationFinding::escalateMinor)
