@@ -69,7 +69,7 @@ record GateStep(
                 .run(branch.ownTools(), _ -> true));
     // Check old wheels too, because a merge can bring two together that are both in the project.
     results.addAll(
-        new SharedModuleCheck(plan, engine)
+        new SharedModuleCheck(plan, engine.resources())
             .run(plan.request().locked() ? List.of() : plan.wheels()));
     if (results.isEmpty()
         && newWheels.isEmpty()

@@ -106,7 +106,8 @@ public record SyncPreview(
         plan.subjects(PlannedWheel.Action.DOWNLOAD),
         fetch,
         build,
-        new WheelOwnership(project, engine).outdated(plan).stream().map(WheelFile::file).toList(),
+        new WheelOwnership(project, engine.resources())
+            .outdated(plan).stream().map(WheelFile::file).toList(),
         ReleaseChanges.between(project.listed().hashes().keySet(), plan.releases()),
         Optional.of(request.verifiedFile())
             .filter(_ -> rewrites || !patches.isEmpty())

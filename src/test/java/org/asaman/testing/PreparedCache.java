@@ -57,7 +57,9 @@ public final class PreparedCache {
       try {
         try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
           FileDependentResultCache resultCache = FileDependentResultCache.backedBy(store);
-          var _ = PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, resultCache);
+          var _ =
+              PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, resultCache)
+                  .fingerprint();
           PythonDiscoveryTestHelper.probeAll(environment, resultCache);
           var _ = SystemToolchain.detect(environment, resultCache);
           var _ = new DefaultIndexUrlSupplier(TestPrerequisites.findUv(), resultCache).get();

@@ -108,6 +108,11 @@ public final class WheelBuildService implements AutoCloseable {
         new SharedBuildResources(program, uv, DiskCacheStore.open(cacheFolder), environment);
   }
 
+  /// Returns the cache and the environment, for classes that build nothing.
+  public SharedBuildResources resources() {
+    return resources;
+  }
+
   public DiskCacheStore store() {
     return resources.store();
   }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.build.service.WheelBuildService;
 import org.asaman.build.source.fetch.SourcePackage;
 import org.asaman.build.steps.rebuild.PublishedWheelRebuilder;
+import org.asaman.build.toolchain.SharedBuildResources;
 import org.asaman.check.commit.ReleaseToCommitComparer;
 import org.asaman.check.commit.UncommittedFileInWheelDetector;
 import org.asaman.check.compare.filetree.WheelFileTree;
@@ -71,17 +72,17 @@ final class GitRepositoryCheckRunner {
       GitRepositoryCheckResult repositoryResult, FollowUpChecks followUpChecks) {}
 
   GitRepositoryCheckRunner(
-      WheelBuildService buildService,
+      SharedBuildResources host,
       WheelBuildService.RebuildSession session,
       VerifyOptions options,
       ProgressListener listener) {
-    fetcher = new PublishedDistributionFetcher(buildService.store(), session.index());
+    fetcher = new PublishedDistributionFetcher(host.store(), session.index());
     repositoryCheck =
         new GitRepositoryCheck(
-            buildService.store(),
+            host.store(),
             session.index(),
             options.policy().config().repository(),
-            buildService.environment(),
+            host.environment(),
             listener,
             GitRetryPolicy.PERSISTENT);
     config = session.config();

@@ -567,7 +567,8 @@ public record WheelVerificationService(
             builtWheelsByRequest,
             listener),
         options.checksRepository()
-            ? Optional.of(new GitRepositoryCheckRunner(buildService, session, options, listener))
+            ? Optional.of(
+                new GitRepositoryCheckRunner(buildService.resources(), session, options, listener))
             : Optional.empty(),
         options);
   }

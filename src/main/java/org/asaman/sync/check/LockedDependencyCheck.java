@@ -63,7 +63,10 @@ final class LockedDependencyCheck implements WheelCheck<PlannedWheel> {
     this.declared =
         new Lazy<>(() ->
             PerWheelCache.read(
-                plan, checker.engine(), "requirements", LockedDependencyCheck::readRequirements));
+                plan,
+                checker.engine().resources(),
+                "requirements",
+                LockedDependencyCheck::readRequirements));
     for (PackageBuildOutcome.Wheel wheel :
         PackageBuildOutcome.builtWheels(checker.results().outcomes())) {
       wheel

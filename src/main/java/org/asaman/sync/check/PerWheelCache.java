@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.build.service.WheelBuildService;
+import org.asaman.build.toolchain.SharedBuildResources;
 import org.asaman.host.cache.FileFactCache;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
@@ -21,11 +21,11 @@ final class PerWheelCache {
   /// @param reader returns texts without NUL, or empty for an unreadable wheel
   static Map<Path, List<String>> read(
       SyncPlan plan,
-      WheelBuildService engine,
+      SharedBuildResources host,
       String kind,
       Function<Path, Optional<List<String>>> reader) {
     FileFactCache facts =
-        new FileFactCache(engine.store(), kind + " " + engine.program(), plan.request().output());
+        new FileFactCache(host.store(), kind + " " + host.program(), plan.request().output());
     Map<Path, List<String>> lists = new HashMap<>();
     for (WheelFile wheel : plan.files()) {
       if (wheel.exists()) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.build.service.WheelBuildService;
+import org.asaman.build.toolchain.SharedBuildResources;
 import org.asaman.check.result.WheelVerificationResult;
 import org.asaman.check.venv.WheelFileHashes;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -35,7 +35,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Finds the modules that two wheels would install at one path with different bytes. No environment
 /// can then equal both wheels. The package whose name sorts last wins, as in `VenvFileVerifier`.
-public record SharedModuleCheck(SyncPlan plan, WheelBuildService engine) {
+public record SharedModuleCheck(SyncPlan plan, SharedBuildResources host) {
   /// Two wheels that have a module at the same path, in the order of their names.
   private record Pair(PlannedWheel loser, PlannedWheel winner) {
     List<Release> releases() {
@@ -50,7 +50,7 @@ public record SharedModuleCheck(SyncPlan plan, WheelBuildService engine) {
       return List.of();
     }
     Map<Path, List<String>> modules =
-        PerWheelCache.read(plan, engine, "modules", SharedModuleCheck::listModules);
+        PerWheelCache.read(plan, host, "modules", SharedModuleCheck::listModules);
     Set<Release> releases =
         wheels.stream().map(PlannedWheel::lockedRelease).collect(Collectors.toSet());
     Map<List<Release>, WheelVerificationResult> stops = new LinkedHashMap<>();

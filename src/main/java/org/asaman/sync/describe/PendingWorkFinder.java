@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.build.plan.BuildPlanner;
-import org.asaman.build.service.WheelBuildService;
 import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Message;
@@ -36,15 +35,13 @@ final class PendingWorkFinder {
   private final SyncPlan plan;
   private final SyncProject project;
   private final SyncRequest request;
-  private final WheelBuildService engine;
   private final BuildPlanner planner;
   private final List<PendingWork> work = new ArrayList<>();
 
-  PendingWorkFinder(SyncPlan plan, WheelBuildService engine, BuildPlanner planner) {
+  PendingWorkFinder(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
     this.project = plan.project();
     this.request = plan.request();
-    this.engine = engine;
     this.planner = planner;
   }
 
@@ -91,7 +88,7 @@ final class PendingWorkFinder {
     if (project.needsNewLock()
         || !OwnProjects.findUnpinned(project).isEmpty()
         || GeneratedFiles.checkLockComments(project).isPresent()
-        || new BetterWheelFinder(plan, planner, engine.store()).findsAnyInLock()) {
+        || new BetterWheelFinder(plan, planner, planner.resources().store()).findsAnyInLock()) {
       add(Kind.BUILD_LOCK, request.lockFile(), "is out of date");
     }
   }
@@ -108,7 +105,7 @@ final class PendingWorkFinder {
         Kind.WHEELS,
         request.output(),
         "has unused wheels of",
-        new WheelOwnership(project, engine)
+        new WheelOwnership(project, planner.resources())
             .outdated(plan).stream().map(wheel -> wheel.release().toString()).distinct().toList());
   }
 

@@ -69,10 +69,7 @@ public record ProjectStatus(
           });
     }
     return new ProjectStatus(
-        new PendingWorkFinder(plan, engine, planner).find(environment),
-        environment,
-        releases,
-        buildable);
+        new PendingWorkFinder(plan, planner).find(environment), environment, releases, buildable);
   }
 
   /// A requirements file has only bare hashes, so only the check comment can show an sdist there.

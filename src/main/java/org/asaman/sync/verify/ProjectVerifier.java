@@ -157,7 +157,7 @@ public final class ProjectVerifier {
     List<PlannedWheel> finished = check.plan().wheels(PlannedWheel.Action.KEEP);
     List<PlannedWheel> newWheels = finished.stream().filter(trusted::isNew).toList();
     List<WheelVerificationResult> faults = new ArrayList<>(check.run(newWheels));
-    faults.addAll(new SharedModuleCheck(check.plan(), engine).run(newWheels));
+    faults.addAll(new SharedModuleCheck(check.plan(), engine.resources()).run(newWheels));
     finished.stream()
         .filter(planned -> options.policy().stopsWithdrawnPin(trusted.mayBeNew(planned)))
         .forEach(planned -> faults.addAll(pins.findUnlistedTools(planned)));
@@ -182,7 +182,7 @@ public final class ProjectVerifier {
       }
       List<RebuildResult> inputs = new ArrayList<>();
       for (SyncProject project : projects) {
-        inputs.add(verify(project, WheelStorage.of(project, projects, engine)));
+        inputs.add(verify(project, WheelStorage.of(project, projects, engine.resources())));
       }
       targets = new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
     }

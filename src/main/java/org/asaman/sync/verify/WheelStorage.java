@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.build.service.WheelBuildService;
+import org.asaman.build.toolchain.SharedBuildResources;
 import org.asaman.formats.config.SettingKey;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.sync.read.ProjectGit;
@@ -24,12 +24,12 @@ import org.asaman.sync.write.WheelOwnership;
 record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
   /// @param neighbours all projects that share the output folder, including this one
   static WheelStorage of(
-      SyncProject project, List<SyncProject> neighbours, WheelBuildService engine) {
+      SyncProject project, List<SyncProject> neighbours, SharedBuildResources host) {
     SyncRequest request = project.request();
-    ProjectGit git = new ProjectGit(request.root(), engine.environment());
+    ProjectGit git = new ProjectGit(request.root(), host.environment());
     Set<Path> ignored =
         git.ignored(project.allWheels().stream().map(WheelFile::file).toList()).keySet();
-    WheelOwnership ownership = new WheelOwnership(project, engine);
+    WheelOwnership ownership = new WheelOwnership(project, host);
     Set<Path> outdated =
         project.allWheels().stream()
             .filter(wheel ->
@@ -48,7 +48,7 @@ record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
                 project.allWheels().stream()
                     .filter(wheel -> project.listed().has(wheel) && !ignored.contains(wheel.file()))
                     .toList(),
-                new TrackedFiles(request.output(), engine.environment()));
+                new TrackedFiles(request.output(), host.environment()));
     return new WheelStorage(isFolder && !commitsWheels, outdated);
   }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.build.lock.file.BuildLock;
 import org.asaman.build.plan.BuildLockStalenessReport;
 import org.asaman.build.plan.OutputAsInputGuard;
-import org.asaman.build.service.WheelBuildService;
+import org.asaman.build.toolchain.SharedBuildResources;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -48,7 +48,7 @@ public final class WheelOwnership {
   /// The wheels that earlier syncs wrote, as a `git pull` can drop them from the verified file.
   private final Set<String> remembered;
 
-  public WheelOwnership(SyncProject project, WheelBuildService engine) {
+  public WheelOwnership(SyncProject project, SharedBuildResources host) {
     this.project = project;
     this.request = project.request();
     this.listed = project.listed();
@@ -60,8 +60,8 @@ public final class WheelOwnership {
                     .map(BuildLockStalenessReport::lock))
             .toList();
     this.folder = new OutputAsInputGuard(request.output(), project.buildableLines());
-    this.store = engine.store();
-    this.git = new ProjectGit(request.root(), engine.environment());
+    this.store = host.store();
+    this.git = new ProjectGit(request.root(), host.environment());
     this.key =
         Digest.ofUtf8(
             "wheels of a lock 2\n"

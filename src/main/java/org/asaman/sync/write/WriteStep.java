@@ -58,7 +58,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
             project.newLock().get(), project.request().build().packages(), file)
         : GeneratedFiles.checkLockComments(project).isPresent()) {
       String text = GeneratedFiles.lock(project);
-      new WheelOwnership(project, engine).rememberDownloads();
+      new WheelOwnership(project, engine.resources()).rememberDownloads();
       if (project.committedLock().isPresent() && project.newLock().isPresent()) {
         boolean _ =
             VerifiedFileConverter.upgradeSeals(
@@ -82,7 +82,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
     Optional<ProductionFileUpdate> production =
         ProductionFile.of(plan).map(ProductionFileUpdate::new);
     boolean changesProduction = production.filter(ProductionFileUpdate::isNeeded).isPresent();
-    WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
+    WheelOwnership ownership = new WheelOwnership(plan.project(), engine.resources());
     TrackedFiles tracked = new TrackedFiles(request.output(), engine.environment());
     WheelFolderUpdate folder =
         new WheelFolderUpdate(engine.store(), tracked, plan.project(), ownership, log);
@@ -123,7 +123,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
   /// Throws what [#run] would throw before it writes a wheel. The plan must have all its wheels.
   public static void requireWritable(SyncPlan plan, WheelBuildService engine) {
     requireUniqueNames(plan.files());
-    WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
+    WheelOwnership ownership = new WheelOwnership(plan.project(), engine.resources());
     WheelFolderUpdate.requireRemovable(
         plan.request(),
         new TrackedFiles(plan.request().output(), engine.environment()),
@@ -133,7 +133,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
   /// Throws if a wheel that has yet to be built would overwrite a file that asaman did not write.
   /// Before the build, the wheel's file name is known only if the verified file lists it.
   public static void requireFreeNames(SyncPlan plan, WheelBuildService engine) {
-    WheelOwnership ownership = new WheelOwnership(plan.project(), engine);
+    WheelOwnership ownership = new WheelOwnership(plan.project(), engine.resources());
     Set<Problem> refusals = new LinkedHashSet<>();
     for (PlannedWheel planned : plan.wheels()) {
       if (planned.isMissing() && planned.wheel().isPresent() && !plan.changesBuildTag(planned)) {
