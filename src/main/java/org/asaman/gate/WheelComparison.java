@@ -1,10 +1,6 @@
 package org.asaman.gate;
 
 import java.util.ArrayList;
-/// How close a wheel is to its source.
-///
-/// @param level empty if nothing was compared
-/// @param levelOfRest the level that the wheel would reach if the user accepted all `mismatches`
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +10,10 @@ import org.asaman.gate.facts.Observation;
 import org.asaman.gate.facts.VerificationFinding;
 import org.asaman.gate.facts.WheelMatchLevel;
 
+/// How close a wheel is to its source.
+///
+/// @param level empty if nothing was compared
+/// @param levelOfRest the level that the wheel would reach if the user accepted all `mismatches`
 public record WheelComparison(
     Set<Fact> facts,
     Optional<WheelMatchLevel> level,

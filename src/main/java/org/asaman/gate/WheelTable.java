@@ -23,6 +23,7 @@ import static org.asaman.gate.facts.Fact.IS_JUDGED_AS_UPDATE;
 import static org.asaman.gate.facts.Fact.IS_LOCKED_SYNC;
 import static org.asaman.gate.facts.Fact.IS_NOT_LOCKED;
 import static org.asaman.gate.facts.Fact.IS_NO_RELEASE;
+import static org.asaman.gate.facts.Fact.IS_OFFLINE_SYNC;
 import static org.asaman.gate.facts.Fact.IS_OF_OWN_PROJECT;
 import static org.asaman.gate.facts.Fact.IS_OLD_PIN;
 import static org.asaman.gate.facts.Fact.IS_OTHER_PROJECT;
@@ -83,6 +84,7 @@ public final class WheelTable {
           unchecked(Reason.NOT_REVIEWED, IS_NOT_LOCKED).ifStrict(Outcome.ERROR),
           unchecked(Reason.NOT_REVIEWED, IS_OTHER_PROJECT),
           unchecked(Reason.NOT_REVIEWED, IS_LOCKED_SYNC),
+          unchecked(Reason.OFFLINE, IS_OFFLINE_SYNC),
           unchecked(Reason.NOT_REVIEWED, UPDATE_CHECK_IS_OFF),
           unchecked(Reason.NOT_REVIEWED, TRUSTS_FIRST_PINS),
 

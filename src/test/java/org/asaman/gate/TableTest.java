@@ -118,6 +118,7 @@ final class TableTest {
       stopped unexplained: IS_OF_OWN_PROJECT HAS_KNOWN_PYTHON
       passed matches: IS_REPRODUCIBLE
       unchecked not-reviewed: IS_LOCKED_SYNC
+      unchecked offline: IS_OFFLINE_SYNC
       unchecked not-reviewed: UPDATE_CHECK_IS_OFF
       unchecked not-reviewed: TRUSTS_FIRST_PINS
       error other-inputs: HAS_OTHER_INPUTS

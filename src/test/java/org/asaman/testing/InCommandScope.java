@@ -1,12 +1,12 @@
 package org.asaman.testing;
 
 import java.lang.reflect.Method;
-/// Runs each test as one command, for code that keeps its input in the [CommandScope].
 import org.asaman.formats.problem.CommandScope;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
+/// Runs each test as one command, for code that keeps its input in the [CommandScope].
 public final class InCommandScope implements InvocationInterceptor {
   @Override
   public void interceptTestMethod(

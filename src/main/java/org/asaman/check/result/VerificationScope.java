@@ -91,7 +91,7 @@ public record VerificationScope(
         changes);
   }
 
-  public VerificationScope withFact(Fact fact) {
+  public VerificationScope withOnlyFact(Fact fact) {
     return copyWith(
         loosenedSettings, isQuickCheck, offline, unreviewedFiles, Set.of(fact), changes);
   }

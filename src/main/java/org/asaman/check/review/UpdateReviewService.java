@@ -72,9 +72,7 @@ public final class UpdateReviewService {
         locks.find(file, hasNewDeclarations).ifPresent(unreviewed::add);
       }
       ProjectDifference changes = targets.difference().orElseThrow();
-      // Keep only the files of the previous and the new release in memory, because an index page
-      // can
-      // list thousands of files.
+      // An index page can list thousands of files, so keep only those of the two releases.
       session
           .index()
           .filterToReleases(

@@ -3,9 +3,6 @@ package org.asaman.check.update;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-/// Decides how much evidence an update is worth. It asks the gate's table which files are still
-/// open, and runs a build only if the result could change a verdict. The collectors, such as
-/// [UpdateEvidence], know no table.
 import java.util.stream.Stream;
 import org.asaman.gate.FileTable;
 import org.asaman.gate.Outcome;
@@ -13,6 +10,9 @@ import org.asaman.gate.Reason;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.Observation;
 
+/// Decides how much evidence an update is worth. It asks the gate's table which files are still
+/// open, and runs a build only if the result could change a verdict. The collectors, such as
+/// [UpdateEvidence], know no table.
 record EvidenceRounds(UpdateEvidence evidence, FileTracer tracer, SdistEvidence sdist) {
   EvidenceRounds(UpdateEvidence evidence) {
     this(evidence, evidence.tracer, evidence.sdist);

@@ -14,6 +14,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.host.files.AtomicFile;
 
 /// Reads and writes `asaman-accepted.toml`, which lists the verification findings that the user has
@@ -98,6 +99,8 @@ public record AcceptedFindingsStore(List<ProjectFindings> projects, Verification
     if (addedFindings.isEmpty() && droppedFindings.isEmpty()) {
       return;
     }
+    // The user or another run may have edited the file since this command read it.
+    FileAccessTracker.forget(file);
     // The write follows symbolic links. If a link points to an unrelated file, parsing fails here,
     // before that file is overwritten.
     AtomicFile.writeFollowingSymlink(

@@ -45,6 +45,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.gate.facts.GitRepositoryCheckResult;
 import org.asaman.host.cache.DiskCacheStore;
@@ -141,6 +142,8 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
   }
 
   private WheelVerificationService createVerifier(RemoteServerOptions remoteServers) {
+    // The operator may have changed a setting, such as the token of an index.
+    FileAccessTracker.forgetChanged();
     return new WheelVerificationService(
         service,
         VerifyOptions.forServer(

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.host.index.http.Urls;
 
 /// Checks that `uv.lock` takes each direct dependency from the URL, repository, path or index that
 /// `[tool.uv.sources]` or the requirement itself names.
@@ -180,6 +180,6 @@ record UvSourceComparer(UvLock lock, Map<String, String> markers, TomlTableReade
   }
 
   private static String stripCredentialsAndFragment(String url) {
-    return Urls.withoutCredentials(url).replaceFirst("#.*", "");
+    return SecretRedactor.withoutCredentials(url).replaceFirst("#.*", "");
   }
 }

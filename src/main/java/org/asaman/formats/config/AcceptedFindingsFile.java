@@ -1,7 +1,5 @@
 package org.asaman.formats.config;
 
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +23,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlValueFormatter;
 
@@ -77,12 +76,12 @@ public final class AcceptedFindingsFile {
   public static AcceptedFindingsFile read(Path file) {
     return new AcceptedFindingsFile(
         file.toString(),
-        Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+        InputFile.of(file).hasEntry()
             ? TomlTableReader.readText(
                 file,
                 MAX_FILE_BYTES,
                 Hint.onlyIf(
-                    !Files.exists(file),
+                    !InputFile.of(file).exists(),
                     "create the target of this symbolic link, with the line `version = 1`"))
             : String.join("\n", NEW_FILE_HEADER));
   }

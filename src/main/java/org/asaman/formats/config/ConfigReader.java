@@ -119,7 +119,7 @@ public record ConfigReader(Path folder) {
                 .flatMap(toolTable -> toolTable.optionalTable("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
-    if (!InputFile.of(asamanToml).exists() && !InputFile.of(asamanToml).isSymlink()) {
+    if (!InputFile.of(asamanToml).hasEntry()) {
       return pyprojectTable
           .map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
           .orElseGet(() -> ProjectConfig.empty(pyproject.toString()));

@@ -3,11 +3,11 @@ package org.asaman.formats.problem;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-/// Holds what one command has read: its view of the user's files, its piped input, and the secrets
-/// in its URLs. All threads that the command starts share it, and it ends with the command.
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// Holds what one command has read: its view of the user's files, its piped input, and the secrets
+/// in its URLs. All threads that the command starts share it, and it ends with the command.
 public final class CommandScope {
   private static final InheritableThreadLocal<Map<Class<?>, Object>> VALUES =
       new InheritableThreadLocal<>();

@@ -30,4 +30,9 @@ public final class SecretRedactor {
         .matcher(CREDENTIALS_PATTERN.matcher(unambiguousText).replaceAll("$1LOGIN@"))
         .replaceAll("$1TOKEN");
   }
+
+  /// Removes the user and the password from a URL that need not be valid, and keeps the rest.
+  public static String withoutCredentials(String url) {
+    return url.replaceFirst("://[^/]*@", "://");
+  }
 }

@@ -53,7 +53,7 @@ public final class UrlVariables {
   public static void remember(String text, UnaryOperator<String> expander) {
     for (String url : URL_PATTERN.matcher(text).results().map(MatchResult::group).toList()) {
       // Remove the credentials, and then the `@COMMIT` of a git URL.
-      String location = url.replaceFirst("://[^/]*@", "://").replaceFirst("@.*", "");
+      String location = SecretRedactor.withoutCredentials(url).replaceFirst("@.*", "");
       int end = -1;
       for (String segment : location.split("/", -1)) {
         end += segment.length() + 1;

@@ -69,7 +69,7 @@ public final class FileAccessTracker {
   InputFile open(Path file) {
     InputFile version = look(file);
     if (isTracked(toKey(file))) {
-      firstVersions.putIfAbsent(toKey(file), version);
+      firstVersions.computeIfAbsent(toKey(file), _ -> version.withoutContent());
     }
     return version;
   }

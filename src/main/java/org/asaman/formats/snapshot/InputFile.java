@@ -2,14 +2,10 @@ package org.asaman.formats.snapshot;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-/// A file as a command saw it. Use this class to read any file of the user, so that the next run
-/// notices a change.
-///
-/// A command looks at each settings or lock file once, and reads and parses it once. So all its
-/// steps work on the same version of that file, until the command itself replaces it.
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.asaman.formats.problem.ExceptionTranslator;
 
+/// A file as a command saw it. Use this class to read any file of the user, so that the next run
+/// notices a change.
+///
+/// A command looks at each settings or lock file once, and reads and parses it once. So all its
+/// steps work on the same version of that file, until the command itself replaces it.
 public final class InputFile {
-  /// A shorter file is read whole, even if the caller wants only its start.
-  private static final int MIN_READ_BYTES = 1 << 20;
-
   private final Path path;
   private final Optional<UnixFileStat> entry;
   private final Optional<UnixFileStat> target;
@@ -28,11 +26,10 @@ public final class InputFile {
   private byte[] content = new byte[0];
   private int readLimit;
 
-  private InputFile(Path path) {
+  private InputFile(Path path, Optional<UnixFileStat> entry, Optional<UnixFileStat> target) {
     this.path = path;
-    this.entry = ExceptionTranslator.tryRead(() -> UnixFileStat.of(path));
-    this.target =
-        isSymlink() ? ExceptionTranslator.tryRead(() -> UnixFileStat.ofTarget(path)) : entry;
+    this.entry = entry;
+    this.target = target;
   }
 
   /// Returns the current command's view of a file, which need not exist.
@@ -42,7 +39,13 @@ public final class InputFile {
 
   /// Looks at the file system, whatever the command has seen before.
   public static InputFile asOfNow(Path path) {
-    return new InputFile(path);
+    Optional<UnixFileStat> entry = ExceptionTranslator.tryRead(() -> UnixFileStat.of(path));
+    return new InputFile(
+        path,
+        entry,
+        entry.filter(UnixFileStat::isSymlink).isPresent()
+            ? ExceptionTranslator.tryRead(() -> UnixFileStat.ofTarget(path))
+            : entry);
   }
 
   /// The state of the file, or of the target of a link. It is empty if that does not exist.
@@ -66,8 +69,14 @@ public final class InputFile {
     return entry.filter(UnixFileStat::isSymlink).isPresent();
   }
 
-  public boolean isBrokenLink() {
-    return isSymlink() && !exists();
+  /// Whether the folder has this name, if only for a broken link.
+  public boolean hasEntry() {
+    return entry.isPresent();
+  }
+
+  /// Unlike the opposite of [#exists], this is false for a link that cannot be followed.
+  public boolean isMissing() {
+    return !exists() && (!isSymlink() || Files.notExists(path));
   }
 
   public long size() {
@@ -78,15 +87,16 @@ public final class InputFile {
   public synchronized byte[] read(int maxBytes) throws IOException {
     if (content.length == readLimit && readLimit < maxBytes) {
       try (InputStream in = Files.newInputStream(path)) {
-        int limit = Math.max(maxBytes, MIN_READ_BYTES);
-        content = in.readNBytes(limit);
-        readLimit = limit;
+        content = in.readNBytes(maxBytes);
+        readLimit = maxBytes;
       }
     }
     return content.length > maxBytes ? Arrays.copyOf(content, maxBytes) : content;
   }
 
   /// Calls `parser`, unless the file has been parsed in this format before.
+  ///
+  /// @param format any value that tells this way of parsing from the others
   @SuppressWarnings("unchecked")
   public <T> T parse(Object format, Supplier<T> parser) {
     // A parser may parse the same file in another format, which `computeIfAbsent` forbids.
@@ -109,6 +119,15 @@ public final class InputFile {
 
   public Path realPath() {
     return parse(Path.class, () -> ExceptionTranslator.tryRead(path::toRealPath).orElse(path));
+  }
+
+  public boolean isReadable() {
+    return parse(AccessMode.READ, () -> Files.isReadable(path));
+  }
+
+  /// Returns a view that keeps no content in memory.
+  InputFile withoutContent() {
+    return new InputFile(path, entry, target);
   }
 
   /// Whether both views show the same file with the same size and modification time.

@@ -235,6 +235,9 @@ public enum Fact {
   /// The sync runs with `--locked`, so it installs only what the committed verified file lists.
   IS_LOCKED_SYNC,
 
+  /// The sync uses a bundle, and leaves the check of updates to the next online sync.
+  IS_OFFLINE_SYNC,
+
   /// The settings turn the check of updates off.
   UPDATE_CHECK_IS_OFF,
 

@@ -98,10 +98,9 @@ public final class RunInputs {
     FileAccessTracker.probes()
         .forEach((probe, firstResult) -> {
           if (!isWatched.test(probe.path())) {
-            // Store each file's state as the command first saw it, so that an edit during the run
-            // invalidates the result. The command itself may write to the cache and to watched
-            // paths,
-            // so a listing gets their current state.
+            // Keep what the command first saw, so that an edit during the run invalidates the
+            // result.
+            // The command itself writes to watched paths, so a listing gets their current state.
             SortedMap<Path, String> result = new TreeMap<>(firstResult);
             if (probe instanceof FileChangeProbe.Listing) {
               SortedMap<Path, String> watchedFiles = probe.execute();

@@ -2,13 +2,13 @@ package org.asaman.host.files;
 
 import java.nio.file.Path;
 import org.asaman.formats.config.AcceptedFindingsFile;
-/// Finds a project's settings among the files that the command has read. Each method throws if
-/// another user may have planted the file, which is possible in shared folders such as `/tmp`.
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.snapshot.InputFile;
 
+/// Finds a project's settings among the files that the command has read. Each method throws if
+/// another user may have planted the file, which is possible in shared folders such as `/tmp`.
 public final class SettingsFiles {
   private SettingsFiles() {}
 

@@ -8,8 +8,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.problem.SentenceFragments;
-import org.asaman.host.index.http.Urls;
 
 /// The URL or absolute path of a git repository.
 ///
@@ -53,7 +53,7 @@ public record GitRemote(String url, boolean fromUser) {
   }
 
   public static String withoutCredentials(String url) {
-    return Urls.withoutCredentials(url);
+    return SecretRedactor.withoutCredentials(url);
   }
 
   /// Returns the name of the host in lower case, or empty for a local repository.

@@ -173,7 +173,7 @@ public record WheelVerificationService(
             .allMatch(result ->
                 result.hasCause(VerificationResultCause.NO_WHEEL)
                     && result.repositoryCheck().isEmpty())) {
-      coverage = coverage.withFact(Fact.VERIFIED_NOTHING);
+      coverage = coverage.withOnlyFact(Fact.VERIFIED_NOTHING);
     }
     return new Findings(comparisons, coverage, targets);
   }

@@ -25,6 +25,7 @@ import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.toml.TomlTableReader;
@@ -262,6 +263,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   /// The text that a settings file would have after these edits.
   public static String edited(Path file, List<TomlEdit> edits) {
+    // The user may have edited the file since this command read it.
+    FileAccessTracker.forget(file);
     return TomlEdit.applyAll(
         edits, file, InputFile.of(file).exists() ? TomlTableReader.readText(file, LIMIT) : "");
   }

@@ -50,7 +50,7 @@ public record VerifiedFileIndex(
       Hint.of("restore it from version control, or delete it so that a sync records new hashes");
 
   public static VerifiedFileIndex read(Path file, Path input) {
-    if (!InputFile.of(file).exists()) {
+    if (InputFile.of(file).isMissing()) {
       return NONE;
     }
     UnixFileOwnership.requireTrusted(file, input);

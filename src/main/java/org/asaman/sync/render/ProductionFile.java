@@ -39,7 +39,7 @@ public record ProductionFile(SyncPlan plan, Path path) {
   }
 
   public boolean exists() {
-    return InputFile.of(path).exists() || InputFile.of(path).isSymlink();
+    return InputFile.of(path).hasEntry();
   }
 
   /// Returns the expected text, or empty if the file must not exist. That is so without groups, and

@@ -118,12 +118,12 @@ public final class UpdateStep {
     if (isEnabled && !updates.isEmpty()) {
       log.skippedOffline(OnlineCheck.REPOSITORIES);
     }
-    return unchecked(isEnabled ? Fact.SKIPPED_ONLINE_CHECKS : Fact.UPDATE_CHECK_IS_OFF);
+    return unchecked(isEnabled ? Fact.IS_OFFLINE_SYNC : Fact.UPDATE_CHECK_IS_OFF);
   }
 
   /// Returns the result of a sync that compares no update. The gate judges its reason.
   private static VerificationRunResult unchecked(Fact reason) {
-    return new VerificationRunResult(List.of(), VerificationScope.NONE.withFact(reason));
+    return new VerificationRunResult(List.of(), VerificationScope.NONE.withOnlyFact(reason));
   }
 
   /// Takes out the releases that the verified file already lists. The check of the backlog can
@@ -189,7 +189,7 @@ public final class UpdateStep {
             check.plan().project(),
             (trusted.isEmpty()
                     ? VerificationScope.NONE
-                    : VerificationScope.NONE.withFact(Fact.TRUSTS_FIRST_PINS))
+                    : VerificationScope.NONE.withOnlyFact(Fact.TRUSTS_FIRST_PINS))
                 .withChanges(baseline.compare(updates).listChanges()));
     if (!run.passes()) {
       return run;

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.asaman.formats.toml.TomlEdit;
 import org.asaman.host.files.AtomicFile;
+import org.asaman.sync.write.SettingsWriter;
 import org.asaman.testing.InCommandScope;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -68,5 +72,15 @@ final class FileAccessTrackerTest {
 
   private static String read(Path file) throws IOException {
     return new String(InputFile.of(file).read(99), UTF_8);
+  }
+
+  @Test
+  void keepsAnEditThatTheUserMadeDuringTheCommand() throws IOException {
+    Path settings = Files.writeString(folder.resolve("asaman.toml"), "guard = true\n");
+    assertThat(read(settings)).isEqualTo("guard = true\n");
+    Files.writeString(settings, "guard = false\n");
+    SettingsWriter.save(
+        settings, List.of(new TomlEdit(List.of(), new LinkedHashMap<>(Map.of("timeout", 5L)))));
+    assertThat(Files.readString(settings)).contains("guard = false", "timeout = 5");
   }
 }

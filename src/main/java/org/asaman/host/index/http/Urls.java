@@ -266,9 +266,4 @@ public final class Urls {
     }
     return true;
   }
-
-  /// Removes the user and the password from a URL that need not be valid, and keeps the rest.
-  public static String withoutCredentials(String url) {
-    return url.replaceFirst("://[^/]*@", "://");
-  }
 }

@@ -40,7 +40,7 @@ public record PackageManagerConfigReader(
 
   public static Optional<TomlTableReader> readTomlIfExists(Path path) {
     InputFile file = InputFile.of(path);
-    return file.isRegularFile() || file.isBrokenLink()
+    return file.isRegularFile() || (file.isSymlink() && file.isMissing())
         ? Optional.of(TomlTableReader.read(path, MAX_FILE_BYTES))
         : Optional.empty();
   }

@@ -48,7 +48,7 @@ public final class PipConfigReader {
   public PipConfigReader(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
     configFiles(prefix).stream()
-        .filter(PipConfigReader::isReadable)
+        .filter(file -> InputFile.of(file).isRegularFile() && InputFile.of(file).isReadable())
         .map(PipConfigReader::readFile)
         .forEach(this::addValues);
     TrackedEnvironmentVariables.of(environment)
@@ -195,11 +195,6 @@ public final class PipConfigReader {
           defaults.forEach((name, value) -> values.put(new Key(section, name), value));
           options.forEach((name, value) -> values.put(new Key(section, name), value));
         });
-  }
-
-  private static boolean isReadable(Path path) {
-    InputFile file = InputFile.of(path);
-    return file.isRegularFile() && file.parse(Boolean.class, () -> Files.isReadable(path));
   }
 
   private static IniFile readFile(Path file) {
