@@ -10,13 +10,15 @@ from sync.sample_projects import LOCK_FILES, lock_dependencies, set_up_project_a
 
 pytestmark = pytest.mark.strace
 MAX_CALLS = 10
+# uv reads pyproject.toml again when it builds the project itself.
+UV_THREAD = re.compile(r"\d+<(uv|main2|tokio|rayon)")
 SETTINGS_OR_LOCK = re.compile(r'"([^"]*(?:\.toml|\.lock|requirements\.txt|verified-\w+\.txt|pip\.conf|Pipfile|\.python-version))"')
 
 
 def count_calls(app, command, code=0):
-    """Returns how often asaman, or a program that it started, named each file outside the cache and the environment."""
-    app.run(f"strace -f -qq --seccomp-bpf -e trace=%file -o ../calls {CHECKOUT}/asaman {command}", code=code)
-    calls = [line for line in app.read("../calls").splitlines() if "execve(" not in line]
+    """Returns how often asaman, or any program but uv that it started, named each file outside the cache and the environment."""
+    app.run(f"strace -f -qq -Y --seccomp-bpf -e trace=%file -o ../calls {CHECKOUT}/asaman {command}", code=code)
+    calls = [line for line in app.read("../calls").splitlines() if "execve(" not in line and not UV_THREAD.match(line)]
     paths = [os.path.normpath(app / name) for line in calls for name in set(SETTINGS_OR_LOCK.findall(line))]
     return Counter(path for path in paths if not path.startswith((app.env["XDG_CACHE_HOME"], str(app / ".venv"))))
 

@@ -1,6 +1,5 @@
 package org.asaman.check.input;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +24,8 @@ import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.host.git.LocalGitRevision;
 import org.asaman.host.python.RequestedPythonVersion;
 
@@ -54,7 +55,7 @@ public final class ChangedDependencyFileFinder {
             changedFiles.stream().filter(DependencyFileNames::hasPins),
             mainFiles.stream().map(PathCanonicalizer::resolveParent))
         .flatMap(files -> files)
-        .filter(Files::isRegularFile)
+        .filter(FileAccessTracker::isRegularFile)
         .forEach(file -> includes.computeIfAbsent(file, ChangedDependencyFileFinder::listIncludes));
   }
 
@@ -64,7 +65,8 @@ public final class ChangedDependencyFileFinder {
         || isSettingsFile(file)
         || RequestedPythonVersion.VERSION_FILE_NAMES.contains(name)
         || DependencyFileNames.isDependencyFile(file)
-        || (name.endsWith(".py") && Files.exists(Path.of(file + InlineScriptMetadata.LOCK_SUFFIX)));
+        || (name.endsWith(".py")
+            && FileAccessTracker.exists(Path.of(file + InlineScriptMetadata.LOCK_SUFFIX)));
   }
 
   private static boolean isSettingsFile(Path file) {
@@ -101,7 +103,7 @@ public final class ChangedDependencyFileFinder {
     return changedFiles.stream().noneMatch(ChangedDependencyFileFinder::mayHaveDependencies)
         // A link may lead to a changed file of any name.
         && currentFiles.stream()
-            .noneMatch(file -> mayHaveDependencies(file) && Files.isSymbolicLink(file))
+            .noneMatch(file -> mayHaveDependencies(file) && InputFile.peek(file).isSymlink())
         && locks.stream()
             .map(PathCanonicalizer::resolveParent)
             // Compare the text, because git lists no changes of a file that it ignores.
@@ -183,7 +185,7 @@ public final class ChangedDependencyFileFinder {
   private boolean mayBeUnhashedLink(Path file) {
     return (ArchiveFileExtensions.isWheel(file.toString())
             || ArchiveFileExtensions.isSdist(file.toString()))
-        && Files.exists(file)
+        && FileAccessTracker.exists(file)
         && includes.keySet().stream()
             .filter(other ->
                 !DependencyFileReader.isLock(other)
@@ -212,7 +214,7 @@ public final class ChangedDependencyFileFinder {
     if (mayBeUnhashedLink(file)) {
       leaveOut(file, Reason.NOT_LOCKED, "`--find-links` may install it, and no hash locks it");
     }
-    if (Files.isDirectory(file) && !DependencyFileFinder.find(file).isEmpty()) {
+    if (FileAccessTracker.isDirectory(file) && !DependencyFileFinder.find(file).isEmpty()) {
       leaveOut(file, Reason.OUTSIDE, "it is a link or another repository");
     } else if (DependencyFileNames.isDependencyFile(file) && !includes.containsKey(file)) {
       // The dependency file was deleted. Installers may fall back to the project's other dependency
@@ -272,10 +274,10 @@ public final class ChangedDependencyFileFinder {
   private static boolean hasManifest(Path lock) {
     Path project = DependencyFileNames.findProject(lock);
     return project.equals(lock)
-        ? InlineScriptMetadata.scriptPath(lock).filter(Files::exists).isPresent()
+        ? InlineScriptMetadata.scriptPath(lock).filter(FileAccessTracker::exists).isPresent()
         : Stream.of(DependencyManifest.findNameFor(lock), "requirements.in")
             .map(project::resolve)
-            .anyMatch(Files::exists);
+            .anyMatch(FileAccessTracker::exists);
   }
 
   private List<Path> listFilesOf(Path project) {

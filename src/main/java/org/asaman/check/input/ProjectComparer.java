@@ -1,7 +1,6 @@
 package org.asaman.check.input;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +23,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.event.ProgressListener;
 import org.asaman.host.index.settings.IndexUrl;
@@ -128,7 +128,8 @@ final class ProjectComparer {
       throws IOException {
     for (Path file : earlier.file().files()) {
       for (Path currentFile : current.file().files()) {
-        if (Files.exists(currentFile) && Files.isSameFile(file, currentFile)) {
+        if (FileAccessTracker.exists(currentFile)
+            && PathCanonicalizer.of(file).equals(PathCanonicalizer.of(currentFile))) {
           var _ = treatAllAsNew(current, baseline + " includes the current " + currentFile);
           return true;
         }

@@ -3,7 +3,6 @@ package org.asaman.check.input;
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +29,7 @@ import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.gate.facts.DistributionFileId;
 import org.asaman.host.files.FolderArgumentExpander;
@@ -74,7 +74,8 @@ public final class VerifyCommandArgumentParser {
 
   /// Returns true if the argument names an existing file with the extension of an sdist.
   public static boolean isSdist(String argument) {
-    return ArchiveFileExtensions.isSdist(argument) && Files.isRegularFile(Path.of(argument));
+    return ArchiveFileExtensions.isSdist(argument)
+        && FileAccessTracker.isRegularFile(Path.of(argument));
   }
 
   /// Returns the verification targets for a project directory: its lock or requirements files.
@@ -87,7 +88,7 @@ public final class VerifyCommandArgumentParser {
   private void addArgument(String argument, InputStream stdin) {
     Path path = VenvRedirect.follow(Path.of(argument));
     throwUsageIf(
-        path.endsWith(".venv") && Files.isRegularFile(path),
+        path.endsWith(".venv") && FileAccessTracker.isRegularFile(path),
         path + " is a file that does not point to a virtual environment",
         Hint.of("pass the directory of the environment"));
     if (argument.endsWith(RebuildRecipe.FILE_SUFFIX)) {
@@ -98,14 +99,14 @@ public final class VerifyCommandArgumentParser {
           path + " is both a directory of built wheels and a virtual environment",
           Hint.of("find out who put pyvenv.cfg or the wheels there, and remove them"));
       addEnvironment(VirtualEnvironment.of(path));
-    } else if (Files.isDirectory(path)) {
+    } else if (FileAccessTracker.isDirectory(path)) {
       addDirectory(path);
     } else if (argument.endsWith(".whl")) {
       addWheel(path, /* isExplicitlyNamed= */ true);
     } else if (PipedInputBuffer.isPipe(path)) {
       targets.pipedFiles.add(PipedInputBuffer.capture(path, stdin));
       targets.dependencyFiles.add(targets.pipedFiles.getLast());
-    } else if (Files.isRegularFile(path)) {
+    } else if (FileAccessTracker.isRegularFile(path)) {
       targets.dependencyFiles.add(UnixFileOwnership.resolveDependencyFile(path));
     } else {
       addRelease(argument);
@@ -188,7 +189,7 @@ public final class VerifyCommandArgumentParser {
     // project.
     boolean isProject =
         isWorkingDirectory
-            || Files.exists(directory.resolve("pyproject.toml"))
+            || FileAccessTracker.exists(directory.resolve("pyproject.toml"))
             || projectFiles.stream().anyMatch(DependencyFileReader::isLock);
     return isProject && projectFiles.stream().noneMatch(DependencyFileReader::isWrittenByAsaman)
         ? projectFiles
@@ -221,7 +222,7 @@ public final class VerifyCommandArgumentParser {
     return ExceptionTranslator.tryGet(() -> SettingsFiles.in(directory)).stream()
         .flatMap(settings -> settings.syncConfigs().stream())
         .map(SyncCommandConfig::input)
-        .filter(Files::isRegularFile)
+        .filter(FileAccessTracker::isRegularFile)
         .toList();
   }
 

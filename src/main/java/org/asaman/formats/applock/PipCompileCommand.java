@@ -1,6 +1,5 @@
 package org.asaman.formats.applock;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +19,7 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Suggests the command that writes a requirements file again, with hashes and all indirect
 /// dependencies.
@@ -369,7 +369,8 @@ public final class PipCompileCommand {
                     .flatMap(PortablePath::parse)
                     .map(path -> folder.resolve(path).normalize())
                     .equals(Optional.of(absolute)))
-        .filter(folder -> inputs.stream().map(folder::resolve).allMatch(Files::isRegularFile))
+        .filter(folder ->
+            inputs.stream().map(folder::resolve).allMatch(FileAccessTracker::isRegularFile))
         .findFirst();
   }
 

@@ -1,6 +1,5 @@
 package org.asaman.formats.applock;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +63,7 @@ record PipCompileOutputReader(Path file, String text) {
   Optional<Path> findInputFile() {
     String inputName = String.valueOf(file.getFileName()).replaceFirst("(\\.txt)?$", ".in");
     return Optional.of(FileAccessTracker.track(file.resolveSibling(inputName)))
-        .filter(Files::isRegularFile)
+        .filter(FileAccessTracker::isRegularFile)
         .filter(_ -> text.contains(inputName) && !isPartial());
   }
 

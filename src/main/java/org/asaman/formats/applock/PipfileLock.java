@@ -1,7 +1,6 @@
 package org.asaman.formats.applock;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,16 +96,19 @@ final class PipfileLock implements ParsedLockFile {
 
   static PipfileLock read(Path file) {
     Optional<String> pipedText = PipedInputBuffer.capturedText(file);
-    if (pipedText.isEmpty() && !InputFile.of(file).isRegularFile()) {
+    InputFile input = InputFile.of(file);
+    if (pipedText.isEmpty() && !input.isRegularFile()) {
       throw AsamanException.badFile(
           file,
-          Files.exists(file) ? "the path is not a file" : "file not found",
+          input.exists() ? "the path is not a file" : "file not found",
           Hint.of("check the path, or create the file with `pipenv lock`"));
     }
     PipfileLock lock = new PipfileLock(file);
     try (JsonParser parser =
-        pipedText.isPresent() ? JSON.createParser(pipedText.get()) : JSON.createParser(file)) {
-      if (pipedText.isEmpty() && Files.size(file) > TomlTableReader.MAX_LOCK_BYTES) {
+        pipedText.isPresent()
+            ? JSON.createParser(pipedText.get())
+            : JSON.createParser(input.read((int) TomlTableReader.MAX_LOCK_BYTES))) {
+      if (pipedText.isEmpty() && input.size() > TomlTableReader.MAX_LOCK_BYTES) {
         throw AsamanException.badFile(
             file,
             "the file is larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB",

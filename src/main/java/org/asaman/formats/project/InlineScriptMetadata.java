@@ -2,7 +2,6 @@ package org.asaman.formats.project;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.text.TextDecoder;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -29,7 +29,7 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
   /// Reads a script's inline metadata. Returns empty if the file is missing or has no metadata
   /// block in its first MiB. Throws if the block is malformed.
   public static Optional<InlineScriptMetadata> read(Path file) {
-    if (Files.isSymbolicLink(file) && Files.notExists(file)) {
+    if (InputFile.of(file).isSymlink() && InputFile.of(file).isMissing()) {
       throw AsamanException.badFile(
           file,
           "the script is a symbolic link to a missing file",

@@ -1,9 +1,9 @@
 package org.asaman.formats.project;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.asaman.formats.snapshot.InputFile;
 
 /// Canonicalizes paths so that they can be compared.
 public final class PathCanonicalizer {
@@ -12,11 +12,7 @@ public final class PathCanonicalizer {
   /// Returns the absolute path with symlinks resolved. A path that does not exist is only made
   /// absolute and normalized.
   public static Path of(Path path) {
-    try {
-      return path.toRealPath();
-    } catch (IOException _) {
-      return path.toAbsolutePath().normalize();
-    }
+    return InputFile.realPathOf(path);
   }
 
   /// Returns the absolute path with symlinks resolved in the parent folders only.

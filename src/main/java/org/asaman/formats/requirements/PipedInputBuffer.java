@@ -29,8 +29,8 @@ public final class PipedInputBuffer {
   }
 
   public static boolean isPipe(Path path) {
-    return isStandardInput(path)
-        || (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path));
+    InputFile file = InputFile.peek(path);
+    return isStandardInput(path) || (file.exists() && !file.isRegularFile() && !file.isDirectory());
   }
 
   private static boolean isStandardInput(Path path) {

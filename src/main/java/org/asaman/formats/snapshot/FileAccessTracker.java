@@ -3,21 +3,30 @@ package org.asaman.formats.snapshot;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.asaman.formats.problem.CommandScope;
 
 /// Tracks which files a command reads, on all its threads. If none of those files changes, asaman
 /// can skip the command next time.
 
 public final class FileAccessTracker {
-  /// The names of settings and lock files, which a command looks at only once.
-  private static final Pattern SETTINGS_OR_LOCK =
-      Pattern.compile(".*\\.(toml|lock|txt|in|conf|ini)|Pipfile|\\.python-versions?");
+  /// How the names of settings and lock files end. A command looks at such a file only once.
+  private static final Set<String> SETTINGS_AND_LOCK_ENDINGS =
+      Set.of(
+          "toml",
+          "lock",
+          "txt",
+          "in",
+          "conf",
+          "ini",
+          "Pipfile",
+          "python-version",
+          "python-versions");
 
   private static final ScopedValue<Boolean> UNTRACKED = ScopedValue.newInstance();
 
@@ -74,9 +83,20 @@ public final class FileAccessTracker {
     return version;
   }
 
+  Optional<InputFile> findKnown(Path file) {
+    return isSettingsOrLock(file) && !isExcluded(toKey(file))
+        ? Optional.ofNullable(settingsAndLocks.get(toKey(file)))
+        : Optional.empty();
+  }
+
+  private static boolean isSettingsOrLock(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return SETTINGS_AND_LOCK_ENDINGS.contains(name.substring(name.lastIndexOf('.') + 1));
+  }
+
   private InputFile look(Path file) {
     Path key = toKey(file);
-    return SETTINGS_OR_LOCK.matcher(String.valueOf(key.getFileName())).matches() && !isExcluded(key)
+    return isSettingsOrLock(key) && !isExcluded(key)
         ? settingsAndLocks.computeIfAbsent(key, _ -> InputFile.asOfNow(file))
         : InputFile.asOfNow(file);
   }
@@ -118,11 +138,14 @@ public final class FileAccessTracker {
   /// Tracks a path's ctime, or the fact that the path does not exist. Unlike [#track], this does
   /// not track a folder's contents. Returns the path.
   public static Path trackChangeTime(Path path) {
-    FileChangeProbe probe =
-        Files.exists(path)
-            ? new FileChangeProbe.ChangeTime(toKey(path))
-            : new FileChangeProbe.FileType(toKey(path));
-    current().trackProbe(probe, probe::execute);
+    current()
+        .probeType(path)
+        .stat()
+        .ifPresent(stat ->
+            current()
+                .trackProbe(
+                    new FileChangeProbe.ChangeTime(toKey(path)),
+                    () -> new TreeMap<>(Map.of(toKey(path), Long.toString(stat.ctime())))));
     return path;
   }
 

@@ -1,5 +1,6 @@
 package org.asaman.formats.snapshot;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessMode;
@@ -35,6 +36,11 @@ public final class InputFile {
   /// Returns the current command's view of a file, which need not exist.
   public static InputFile of(Path path) {
     return FileAccessTracker.current().open(path);
+  }
+
+  /// Returns the command's view of a file if it has one, and otherwise looks without tracking.
+  public static InputFile peek(Path path) {
+    return FileAccessTracker.current().findKnown(path).orElseGet(() -> asOfNow(path));
   }
 
   /// Looks at the file system, whatever the command has seen before.
@@ -94,6 +100,14 @@ public final class InputFile {
     return content.length > maxBytes ? Arrays.copyOf(content, maxBytes) : content;
   }
 
+  /// Opens a file, or the content that the command has read if it is a settings or lock file.
+  public static InputStream open(Path path) throws IOException {
+    Optional<InputFile> known = FileAccessTracker.current().findKnown(path);
+    return known.isPresent()
+        ? new ByteArrayInputStream(known.get().read(Integer.MAX_VALUE))
+        : Files.newInputStream(path);
+  }
+
   /// Calls `parser`, unless the file has been parsed in this format before.
   ///
   /// @param format any value that tells this way of parsing from the others
@@ -118,7 +132,20 @@ public final class InputFile {
   }
 
   public Path realPath() {
-    return parse(Path.class, () -> ExceptionTranslator.tryRead(path::toRealPath).orElse(path));
+    return parse(Path.class, () -> resolve(path));
+  }
+
+  /// Resolves the links in a path. One that does not exist is only made absolute and normalized.
+  public static Path realPathOf(Path path) {
+    return FileAccessTracker.current()
+        .findKnown(path)
+        .map(InputFile::realPath)
+        .orElseGet(() -> resolve(path));
+  }
+
+  private static Path resolve(Path path) {
+    return ExceptionTranslator.tryRead(path::toRealPath)
+        .orElseGet(() -> path.toAbsolutePath().normalize());
   }
 
   public boolean isReadable() {

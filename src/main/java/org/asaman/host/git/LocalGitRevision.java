@@ -26,6 +26,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.snapshot.InputFile;
 
 /// A commit in the user's local git repository.
 public record LocalGitRevision(GitRunner git, String commit) {
@@ -375,11 +376,12 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// Returns true if `file` has the content of the git blob, either exactly or after converting
   /// CRLF to LF. Git may have converted the line endings on checkout.
   private static boolean hasContent(Path file, String blobId) {
+    InputFile input = InputFile.of(file);
     try {
-      if (!Files.isRegularFile(file) || Files.size(file) > MAX_OUTPUT_BYTES) {
+      if (!input.isRegularFile() || input.size() > MAX_OUTPUT_BYTES) {
         return false;
       }
-      byte[] content = Files.readAllBytes(file);
+      byte[] content = input.read((int) MAX_OUTPUT_BYTES);
       return GitBlobId.matches(blobId, content)
           || GitBlobId.matches(blobId, GitBlobId.withLfEndings(content));
     } catch (IOException _) {

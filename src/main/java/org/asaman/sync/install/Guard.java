@@ -34,6 +34,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.InputFile;
+import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.files.AtomicFile;
 import org.asaman.host.files.RecursiveDeleter;
 import org.asaman.host.project.InterpreterFilteredRequirements;
@@ -148,7 +149,7 @@ record Guard(Path site, SyncRequest request) {
                         environment.relativizeToSitePackages(info.distInfoPath()) + "INSTALLER")
                     .toList())
             .flatMap(List::stream)
-            .filter(path -> Files.exists(site.resolve(path)))
+            .filter(path -> InputFile.peek(site.resolve(path).normalize()).exists())
             .toList();
     Set<String> synced = Set.copyOf(state.get(Field.SYNCED));
     long installed =
@@ -171,8 +172,9 @@ record Guard(Path site, SyncRequest request) {
 
   /// Returns 0 on a file system with whole seconds, where a quick change would keep the time.
   private BigInteger readTime(String path) {
-    return ExceptionTranslator.tryRead(() -> Files.getLastModifiedTime(site.resolve(path)))
-        .map(time -> time.to(TimeUnit.NANOSECONDS))
+    return InputFile.peek(site.resolve(path).normalize())
+        .stat()
+        .map(UnixFileStat::mtime)
         .filter(nanos -> nanos % TimeUnit.SECONDS.toNanos(1) != 0)
         .map(BigInteger::valueOf)
         .orElse(BigInteger.ZERO);

@@ -31,6 +31,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.gate.Gate;
 import org.asaman.gate.facts.Fact;
 import org.asaman.gate.facts.FindingType;
@@ -110,6 +111,8 @@ public final class InstallStep {
     }
 
     this.venv = target.createIfMissing(planner);
+    // The snapshot of the whole environment covers its files.
+    FileAccessTracker.exclude(PathCanonicalizer.of(venv.folder()));
     this.installer = new EnvironmentInstaller(planner.resources(), venv, python);
     this.ownProjects =
         new OwnProjectInstaller(

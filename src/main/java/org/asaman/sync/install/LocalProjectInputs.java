@@ -14,6 +14,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.host.cache.RunInputs;
 import org.asaman.sync.read.ProjectGit;
 
@@ -117,7 +118,7 @@ final class LocalProjectInputs {
   private List<Path> findGeneratedFiles(boolean wasBuilt) {
     List<Path> files =
         InstalledUserProject.listFilesAndDirectories(folder.path())
-            .filter(Files::isRegularFile)
+            .filter(file -> InputFile.peek(file).isRegularFile())
             .filter(file -> !String.valueOf(file.getParent()).endsWith(".egg-info"))
             .toList();
     List<Path> importable = files.stream().filter(LocalProjectInputs::isImportable).toList();

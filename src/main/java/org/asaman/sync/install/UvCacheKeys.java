@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.check.input.venv.VirtualEnvironment;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.GitHeadReader;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.index.settings.ConfiguredPackageIndex;
 import org.asaman.host.index.settings.PackageManagerConfigReader;
@@ -117,18 +117,18 @@ final class UvCacheKeys {
   }
 
   private void addPath(Path path) {
-    if (!Files.exists(FileAccessTracker.trackChangeTime(path))) {
+    InputFile file = InputFile.peek(FileAccessTracker.trackChangeTime(path));
+    if (!file.exists()) {
       return;
     }
     try {
-      Path target = path.toRealPath();
-      UnixFileStat stat = UnixFileStat.of(target);
+      UnixFileStat stat = file.stat().orElseThrow();
       isComplete &= stat.hasReliableCtime();
       times.put(
           path,
           stat.isDirectory()
-              ? Files.readAttributes(target, BasicFileAttributes.class).creationTime().toInstant()
-              : changeTime(target));
+              ? Files.readAttributes(path, BasicFileAttributes.class).creationTime().toInstant()
+              : changeTime(path));
     } catch (IOException _) {
       isComplete = false;
     }
@@ -195,9 +195,10 @@ final class UvCacheKeys {
   /// Returns a file's ctime. Unlike the modification time, it advances even if the file is replaced
   /// by an older copy. On Windows, which has no ctime, returns the modification time.
   static Instant changeTime(Path file) {
-    long ctime = ExceptionTranslator.tryRead(() -> UnixFileStat.of(file).ctime()).orElse(0L);
-    return ctime != 0
-        ? Instant.EPOCH.plusNanos(ctime)
-        : Instant.ofEpochMilli(file.toFile().lastModified());
+    return Instant.EPOCH.plusNanos(
+        InputFile.peek(file)
+            .stat()
+            .map(stat -> stat.ctime() != 0 ? stat.ctime() : stat.mtime())
+            .orElse(0L));
   }
 }

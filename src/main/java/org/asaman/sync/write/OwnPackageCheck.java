@@ -27,6 +27,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.checkout.GeneratedDirectoryDetector;
@@ -158,7 +159,7 @@ public final class OwnPackageCheck {
   private boolean isPackage() {
     Path file = project.resolve("pyproject.toml");
     TomlTableReader pyproject =
-        Files.isRegularFile(file)
+        InputFile.of(file).isRegularFile()
             ? TomlTableReader.read(file, TomlTableReader.MAX_LOCK_BYTES)
             : TomlTableReader.parse("", "");
     return Stream.of(PackageManager.values())

@@ -1,13 +1,12 @@
 package org.asaman.check.compare.filetree;
 
-import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -18,7 +17,9 @@ import java.util.function.Predicate;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.snapshot.InputFile;
 import org.asaman.host.cache.FileFactCache;
 import org.asaman.host.cache.TreeSnapshot;
 
@@ -69,43 +70,34 @@ public final class DiskFileTree implements FileTree {
     return new DiskFileTree(directory, false, _ -> false);
   }
 
-  /// Scans a directory whose symlinks are safe to follow. Skips unreadable subdirectories.
+  /// Scans a directory whose links to files are safe to follow. Skips unreadable subdirectories.
   public static DiskFileTree scanTrusted(Path directory, Predicate<Path> shouldSkipDirectory) {
     return new DiskFileTree(directory, true, shouldSkipDirectory);
   }
 
   private DiskFileTree(Path root, boolean isTrusted, Predicate<Path> shouldSkipDirectory) {
     this.memory = Optional.empty();
-    SimpleFileVisitor<Path> visitor =
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-            return !directory.equals(root) && shouldSkipDirectory.test(directory)
-                ? FileVisitResult.SKIP_SUBTREE
-                : FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            // In a trusted directory, follow symlinks to files, but not to directories.
-            boolean isRegularFile =
-                attributes.isRegularFile() || (isTrusted && Files.isRegularFile(file));
-            add(
-                root,
-                PortablePath.relativize(root, file),
-                new FileEntry(file, isRegularFile, !isRegularFile && attributes.isSymbolicLink()));
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFileFailed(Path file, IOException cause) {
-            if (!isTrusted) {
-              throw AsamanException.unreadable(file, cause);
-            }
-            return FileVisitResult.CONTINUE;
-          }
-        };
-    Path _ = ExceptionTranslator.read(root, () -> Files.walkFileTree(root, visitor));
+    Deque<Path> directories = new ArrayDeque<>(List.of(root));
+    while (!directories.isEmpty()) {
+      Path directory = directories.pop();
+      for (Path path :
+          isTrusted
+              ? ExceptionTranslator.tryRead(() -> DirectoryLister.listUntracked(directory))
+                  .orElse(List.of())
+              : ExceptionTranslator.read(
+                  directory, () -> DirectoryLister.listUntracked(directory))) {
+        InputFile file = isTrusted ? InputFile.peek(path) : InputFile.asOfNow(path);
+        if (!file.isDirectory() || file.isSymlink()) {
+          boolean isRegularFile = file.isRegularFile() && (isTrusted || !file.isSymlink());
+          add(
+              root,
+              PortablePath.relativize(root, path),
+              new FileEntry(path, isRegularFile, !isRegularFile && file.isSymlink()));
+        } else if (!shouldSkipDirectory.test(path)) {
+          directories.push(path);
+        }
+      }
+    }
   }
 
   private void add(Path root, String path, FileEntry entry) {
@@ -182,9 +174,7 @@ public final class DiskFileTree implements FileTree {
     return ExceptionTranslator.read(
         toDiskPath(path),
         () ->
-            isRegularFile(path)
-                ? Files.newInputStream(toDiskPath(path))
-                : InputStream.nullInputStream());
+            isRegularFile(path) ? InputFile.open(toDiskPath(path)) : InputStream.nullInputStream());
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.host.checkout.GeneratedDirectoryDetector;
@@ -61,7 +62,7 @@ public record InstalledUserProject(
         .filter(directory ->
             StaticallyAnalyzedProject.PROJECT_FILE_NAMES.stream()
                 .map(directory::resolve)
-                .anyMatch(Files::exists))
+                .anyMatch(FileAccessTracker::exists))
         .map(directory -> read(distInfo, directory))
         .filter(project ->
             project.analyzedProject.declaresReleaseName()
