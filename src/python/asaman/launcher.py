@@ -269,6 +269,8 @@ def replay_sync_or_get_jvm_options(program: str, arguments: list[str], program_f
         for options, user_command in split_run_arguments(arguments[1:]):
             replay = SyncReplay(options, create_jvm_environment(), program_file)
             venv = replay.find_synced_venv()
+            if not venv and options == ["--locked"]:  # A sync without that option has left nothing to change.
+                venv = SyncReplay([], replay.environment, program_file).find_synced_venv()
             if venv:
                 run.exec_command(user_command, venv)
             jvm_options += replay.jvm_options(len(user_command))

@@ -11,12 +11,18 @@ import hashlib
 import json
 import os
 import re
+import stat
 import sys
 import time
 from collections.abc import Iterator
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:  # The import of typing is slow.
+    from typing import Any
+
 CHECKSUM_BYTES = 32
 SECONDS_PER_DAY = 86400
+BYTECODE_DIRECTORY = "__pycache__"
 
 
 def hash_values(*values: object) -> str:
@@ -51,6 +57,32 @@ def list_matching(folder: str, glob: str) -> dict[str, str]:
     except OSError:
         return {folder: "unreadable"}
     return {os.path.join(folder, name): "listed" for pattern in expand_braces(glob) for name in fnmatch.filter(names, pattern)}
+
+
+def is_bytecode(path: str) -> bool:
+    return path.endswith(f"/{BYTECODE_DIRECTORY}") or (path.endswith(".pyc") and os.path.dirname(path).endswith(f"/{BYTECODE_DIRECTORY}"))
+
+
+def is_unchanged(files: dict[str, int], folders: dict[str, int], listings: list[dict[str, Any]], ignores_bytecode: bool) -> bool:
+    """Compares the listings and the ctimes of a snapshot. Python writes bytecode whenever it likes, which can be left out."""
+
+    def counts(path: str) -> bool:
+        return not (ignores_bytecode and is_bytecode(path))
+
+    def has_same_listing(listing: dict[str, Any]) -> bool:
+        return set(filter(counts, list_matching(listing["folder"], listing["glob"]))) == set(filter(counts, listing["entries"]))
+
+    def has_same_entries(folder: str, time_ns: int) -> bool:
+        status = os.lstat(folder)
+        if status.st_ctime_ns == time_ns or not ignores_bytecode or not stat.S_ISDIR(status.st_mode):
+            return status.st_ctime_ns == time_ns
+        return all(entry.path in files or entry.path in folders or entry.name == BYTECODE_DIRECTORY for entry in os.scandir(folder))
+
+    return (
+        all(map(has_same_listing, listings))
+        and all(os.stat(path).st_ctime_ns == time_ns for path, time_ns in files.items() if counts(path))
+        and all(has_same_entries(path, time_ns) for path, time_ns in folders.items() if counts(path))
+    )
 
 
 def describe_terminal(descriptor: int) -> tuple[object, ...]:
@@ -116,13 +148,13 @@ class SyncReplay:
         """`environment` has the variables that the JVM would get. `program_file` is a file that each installation of asaman writes."""
         self.options, self.environment = options, environment
         program = os.stat(program_file)
-        # Each command line has one key, so a new snapshot replaces the outdated one.
         self.sync_key = hash_values("sync", os.getcwd(), options, describe_terminal(1), describe_terminal(2))
-        # `asaman run` repeats no output, so the terminal does not matter. A nested run has other variables, and keeps a snapshot of its own.
-        self.run_key = hash_values("run", os.getcwd(), options, environment.get("VIRTUAL_ENV"))
-        # Cooldowns such as `exclude-newer = "7 days"` count from the start of the day in UTC, and markers can test the kernel's version.
-        day = time.time() // SECONDS_PER_DAY
-        self.context = hash_values(day, tuple(os.uname()), os.getuid(), sys.executable, program_file, program.st_ino, program.st_ctime_ns)
+        # `asaman run` repeats no output, so neither the terminal nor the day matters.
+        self.run_key = hash_values("run", os.getcwd(), options)
+        # Markers can test the kernel's version.
+        self.machine = hash_values(tuple(os.uname()), os.getuid(), sys.executable, program_file, program.st_ino, program.st_ctime_ns)
+        # The warnings about a cooldown such as `exclude-newer = "7 days"` count from the start of the day in UTC.
+        self.context = f"{self.machine}:{time.time() // SECONDS_PER_DAY}"
 
     def jvm_options(self, command_length: int) -> list[str]:
         """Returns the options that make a full run save new snapshots. `command_length` counts the words of the command, or is 0 for a sync."""
@@ -139,15 +171,22 @@ class SyncReplay:
         return snapshot
 
     def find_result(self, key: str, *fields: str) -> list[str] | None:
-        """Returns these fields of the snapshot, or None if the sync must run."""
+        """Returns these fields of the snapshot for this caller's variables, or None if the sync must run."""
+        try:
+            hashes = [hash_variables(self.environment, pattern) for pattern in self.read_snapshot(key).decode().split("\n")]
+        except (OSError, ValueError, re.error):
+            return None
+        results = (self.read_current(key + variables, fields, is_run=key == self.run_key) for variables in dict.fromkeys(hashes))
+        return next(filter(None, results), None)
+
+    def read_current(self, key: str, fields: tuple[str, ...], is_run: bool) -> list[str] | None:
         try:
             snapshot = json.loads(self.read_snapshot(key))
             is_current = (
-                snapshot["context"] == self.context
+                snapshot["context"].startswith(self.machine if is_run else self.context)
                 and snapshot["variableHash"] == hash_variables(self.environment, snapshot["variablePattern"])
                 and all(describe_type(path) == kind for path, kind in snapshot["types"].items())
-                and all(list_matching(listing["folder"], listing["glob"]) == listing["entries"] for listing in snapshot["listings"])
-                and all(os.stat(path).st_ctime_ns == time_ns for path, time_ns in snapshot["changeTimes"].items())
+                and is_unchanged(snapshot["fileTimes"], snapshot["folderTimes"], snapshot["listings"], ignores_bytecode=is_run)
             )
             return [snapshot[field] for field in fields] if is_current else None
         except (OSError, ValueError, LookupError, TypeError, re.error):

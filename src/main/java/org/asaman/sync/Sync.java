@@ -49,6 +49,7 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.UnsavedOptionCheck;
 import org.asaman.sync.read.WheelFile;
 import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.update.UpdateScope;
 import org.asaman.sync.update.UpdateStep;
 import org.asaman.sync.write.SettingsWriter;
 import org.asaman.sync.write.WriteStep;
@@ -60,7 +61,6 @@ import org.asaman.sync.write.WriteStep;
 /// @param changes receives each change of a file or of the environment
 /// @param requests combines the command-line options with a project's settings
 /// @param command the command line, for hints that add an option to it
-/// @param checksAll whether to check the releases that were never compared with their commits
 public record Sync(
     WheelBuildService engine,
     PublishedWheelChecker publishedWheels,
@@ -69,7 +69,7 @@ public record Sync(
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command,
-    boolean checksAll,
+    UpdateScope scope,
     LongBuildPolicy longBuilds) {
   /// Runs every step of a sync: read, plan, build, ask the gate, render, write, install.
   private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
@@ -87,7 +87,13 @@ public record Sync(
     new MalwareCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
 
-    UpdateStep updates = new UpdateStep(engine, log, checksAll);
+    // A sync that succeeds lifts the guard's stops, so it must check those releases again.
+    boolean hasStops =
+        scope == UpdateScope.NEW
+            && target
+                .filter(install -> new StoppedReleases(install.environment()).isAnyRefused())
+                .isPresent();
+    UpdateStep updates = new UpdateStep(engine, log, hasStops ? UpdateScope.PENDING : scope);
     try {
       GateStep gate =
           new GateStep(
@@ -106,7 +112,7 @@ public record Sync(
       new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
       new WriteStep(engine, log)
           .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
-      if (checksAll) {
+      if (scope == UpdateScope.ALL) {
         new BacklogStep(engine, log, plan, updates.checkComments()).run();
       } else {
         updates.reportTrusted(plan.request());
@@ -161,7 +167,8 @@ public record Sync(
         report,
         log.snapshotInputs()
             .map(inputs ->
-                new SyncResult.NextRun(inputs, log.messagesToRepeat(), report.withAllKept())));
+                new SyncResult.NextRun(
+                    inputs, log.isRepeatable(), log.messagesToRepeat(), report.withAllKept())));
   }
 
   /// Reads and plans the project, and downloads the wheels that `--wheels-from` offers.

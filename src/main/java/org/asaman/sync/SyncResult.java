@@ -12,7 +12,11 @@ import org.asaman.host.event.ProgressEvent;
 public record SyncResult(SyncReport report, Optional<NextRun> nextRun) {
   /// What the same command would report next time, provided that `inputs` are unchanged.
   ///
+  /// @param repeatsSync false if only `asaman run` has nothing to do
   /// @param messages the notes and warnings to print again
   public record NextRun(
-      RunInputs.Snapshot inputs, List<ProgressEvent> messages, SyncReport report) {}
+      RunInputs.Snapshot inputs,
+      boolean repeatsSync,
+      List<ProgressEvent> messages,
+      SyncReport report) {}
 }

@@ -2,13 +2,17 @@ package org.asaman.check.venv;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.process.OperatingSystem;
 
 /// The locations from which Python can import code in a virtual environment, such as
@@ -25,8 +29,9 @@ final class VenvImportLocations {
 
   private final VirtualEnvironment environment;
   private final List<Path> pthEntries;
-  private final Set<String> modules = new HashSet<>();
-  private final Set<String> packages = new HashSet<>();
+
+  /// The wheels' modules, such as `a/b`, and their packages, such as `a/`.
+  private final Supplier<Set<String>> modulesAndPackages;
 
   VenvImportLocations(VirtualEnvironment environment, Set<String> pathsInstalledByWheels) {
     this.environment = environment;
@@ -37,13 +42,16 @@ final class VenvImportLocations {
             .distinct()
             .sorted()
             .toList();
-    for (String path : pathsInstalledByWheels) {
-      toModulePath(path)
-          .ifPresent(module -> {
-            modules.add(module);
-            packages.addAll(ArchiveMemberPaths.ancestorDirectories(module));
-          });
-    }
+    // Only a package without a wheel needs these.
+    List<String> paths = List.copyOf(pathsInstalledByWheels);
+    this.modulesAndPackages =
+        new Lazy<>(() ->
+            paths.stream()
+                .flatMap(path -> toModulePath(path).stream())
+                .flatMap(module ->
+                    Stream.concat(
+                        Stream.of(module), ArchiveMemberPaths.ancestorDirectories(module).stream()))
+                .collect(Collectors.toSet()));
   }
 
   boolean includes(String path) {
@@ -75,7 +83,8 @@ final class VenvImportLocations {
   /// Returns true if the file could shadow a module or namespace package that a wheel installed.
   boolean shadowsWheelModule(String path) {
     return toModulePath(path)
-        .filter(module -> modules.contains(module) || packages.contains(module + "/"))
+        .filter(
+            module -> !Collections.disjoint(modulesAndPackages.get(), Set.of(module, module + "/")))
         .isPresent();
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -58,6 +59,7 @@ import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelSources;
+import org.asaman.sync.update.UpdateScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -390,17 +392,20 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
                 commonOptions.quiet,
                 this::createSyncRequest,
                 redactCommandLine(),
-                checkAllOption.enabled,
+                checkAllOption.enabled
+                    ? UpdateScope.ALL
+                    : commandToRun().isEmpty() ? UpdateScope.PENDING : UpdateScope.NEW,
                 longBuilds)
             .run(projectLayout.get(), /* silentIfIdle= */ !commandToRun().isEmpty());
     if (result.nextRun().isPresent()) {
       SyncResult.NextRun next = result.nextRun().get();
-      SyncReplay replay = SyncReplay.of(next, console, output -> printNextRun(next, output));
-      replay.saveForSync(service.store());
       // `asaman run` would read the FILE of `asaman sync FILE` as its command.
-      if (!noInstall && (inputFileOption.isEmpty() || !commandToRun().isEmpty())) {
-        replay.saveForRun(service.store(), commandToRun().size());
-      }
+      boolean suitsRun = !noInstall && (inputFileOption.isEmpty() || !commandToRun().isEmpty());
+      SyncReplay.of(next, console, output -> printNextRun(next, output))
+          .save(
+              service.store(),
+              next.repeatsSync(),
+              suitsRun ? OptionalInt.of(commandToRun().size()) : OptionalInt.empty());
     }
     if (!skippedChecks.isEmpty()) {
       progress.warn(

@@ -6,28 +6,32 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.FileChangeProbe;
 import org.asaman.host.cache.DiskCacheStore;
-import org.asaman.host.cache.JsonCache;
 import org.asaman.host.cache.RunInputs;
 import org.asaman.host.cache.TreeSnapshot;
 import org.asaman.sync.SyncResult;
+import tools.jackson.databind.json.JsonMapper;
 
 /// The cached output of a sync that has nothing to do. While the inputs are unchanged, the Python
 /// launcher prints this output, or starts the command of `asaman run`, instead of starting a JVM.
 ///
 /// `src/python/asaman/replay.py` reads these fields as JSON, so change both together.
 ///
-/// @param context a hash of the inputs that only the launcher checks, such as the date
+/// @param context a hash of the inputs that only the launcher checks, and the date
 /// @param environment the absolute path of the virtual environment; empty with `--no-install`
 /// @param variablePattern a regular expression for the names of the hashed environment variables
-/// @param changeTimes the ctime of each path, in nanoseconds
+/// @param fileTimes the ctime of each path that is no folder, in nanoseconds
 /// @param types the result of a [FileChangeProbe.FileType] for each path
 record SyncReplay(
     String context,
@@ -36,30 +40,42 @@ record SyncReplay(
     String environment,
     String variablePattern,
     String variableHash,
-    Map<String, Long> changeTimes,
+    Map<String, Long> fileTimes,
+    Map<String, Long> folderTimes,
     Map<String, String> types,
     List<Listing> listings) {
+  private static final int MAX_PATTERNS = 8;
+
   /// The result of a [FileChangeProbe.Listing].
   record Listing(String folder, String glob, Map<String, String> entries) {}
 
-  /// Caches this for the same `asaman sync` command.
-  void saveForSync(DiskCacheStore store) {
-    save(store, "asaman.replay.key");
-  }
-
-  /// Caches this for every `asaman run` with the same options.
+  /// Caches this for `asaman run` with the same options, and also for the same `asaman sync`,
+  /// unless that has something to try again.
   ///
-  /// @param commandLength the number of arguments after the options. The launcher does not know
-  ///   which options take a value, so it passes a key for each possible number
-  void saveForRun(DiskCacheStore store, int commandLength) {
-    save(store, "asaman.replay.run." + commandLength);
+  /// @param commandLength the number of arguments after the options, or empty if no `asaman run`
+  ///   can have these options. The launcher does not know which options take a value, so it passes
+  ///   a key for each possible number
+  void save(DiskCacheStore store, boolean forSync, OptionalInt commandLength) {
+    byte[] json = JsonMapper.shared().writeValueAsBytes(this);
+    if (forSync) {
+      save(store, "asaman.replay.key", json);
+    }
+    commandLength.ifPresent(length -> save(store, "asaman.replay.run." + length, json));
   }
 
-  /// Does nothing unless asaman's Python launcher has passed a cache key in this system property.
-  private void save(DiskCacheStore store, String keyProperty) {
+  /// Callers with other variables, such as an editor and a shell, each keep a snapshot. The
+  /// command's own key lists the patterns from which the launcher computes their keys.
+  private void save(DiskCacheStore store, String keyProperty, byte[] json) {
     String key = System.getProperty(keyProperty, "");
     if (!key.isEmpty()) {
-      var _ = JsonCache.put(store, Digest.ofUtf8(key), this);
+      store.putValue(Digest.ofUtf8(key + variableHash), json);
+      store.putValue(
+          Digest.ofUtf8(key),
+          Stream.concat(
+                  Stream.of(variablePattern), store.findText(Digest.ofUtf8(key)).orElse("").lines())
+              .distinct()
+              .limit(MAX_PATTERNS)
+              .collect(Collectors.joining("\n")));
     }
   }
 
@@ -72,27 +88,34 @@ record SyncReplay(
     printer.accept(
         console.redirectTo(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8)));
     RunInputs.Snapshot inputs = next.inputs();
-    Map<String, Long> changeTimes = new LinkedHashMap<>();
+    Map<String, Long> fileTimes = new LinkedHashMap<>();
+    Map<String, Long> folderTimes = new LinkedHashMap<>();
     Map<String, String> types = new LinkedHashMap<>();
     List<Listing> listings = new ArrayList<>();
-    for (var entry : inputs.trees().entrySet()) {
-      TreeSnapshot tree = entry.getValue();
-      types.put(entry.getKey().toString(), tree.rootType());
-      // A file that changed during this run was seen with two different ctimes. Store the older
-      // one, so that the next run detects a change and does not reuse the cached output.
-      tree.changeTimes()
-          .forEach((path, time) -> changeTimes.merge(path.toString(), time, Math::min));
-    }
     for (var probe : inputs.probes().entrySet()) {
       Map<String, String> states = new LinkedHashMap<>();
       probe.getValue().forEach((path, state) -> states.put(path.toString(), state));
       switch (probe.getKey()) {
         case FileChangeProbe.FileType _ -> types.putAll(states);
         case FileChangeProbe.ChangeTime _ ->
-            states.forEach((path, time) -> changeTimes.merge(path, Long.valueOf(time), Math::min));
+            states.forEach((path, time) -> fileTimes.put(path, Long.valueOf(time)));
         case FileChangeProbe.Listing(Path folder, String glob) ->
             listings.add(new Listing(folder.toString(), glob, states));
       }
+    }
+    // The launcher stops at the first change, so the environment comes last.
+    for (var entry :
+        inputs.trees().entrySet().stream()
+            .sorted(Comparator.comparing(entry -> entry.getValue().stats().size()))
+            .toList()) {
+      TreeSnapshot tree = entry.getValue();
+      types.putIfAbsent(entry.getKey().toString(), tree.rootType());
+      // A file that changed during this run was seen with two different ctimes. Store the older
+      // one, so that the next run detects a change and does not reuse the cached output.
+      tree.stats()
+          .forEach((path, stat) ->
+              (stat.isDirectory() ? folderTimes : fileTimes)
+                  .merge(path.toString(), tree.changeTime(path, stat), Math::min));
     }
     return new SyncReplay(
         System.getProperty("asaman.replay.context", ""),
@@ -101,7 +124,8 @@ record SyncReplay(
         next.report().environmentPath().orElse(""),
         inputs.variablePattern(),
         inputs.variableDigest().hash(),
-        changeTimes,
+        fileTimes,
+        folderTimes,
         types,
         listings);
   }

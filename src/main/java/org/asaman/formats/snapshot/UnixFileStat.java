@@ -18,6 +18,9 @@ public record UnixFileStat(int mode, long inode, long size, long mtime, long cti
   /// timestamp.
   public static final Duration TIMESTAMP_GRANULARITY = Duration.ofSeconds(2);
 
+  /// Stands for the target of a broken link.
+  public static final UnixFileStat NONE = new UnixFileStat(0, 0, 0, 0, 0);
+
   private static final int TYPE_MASK = 0170000;
   private static final int DIRECTORY = 0040000;
   private static final int REGULAR_FILE = 0100000;
@@ -30,7 +33,7 @@ public record UnixFileStat(int mode, long inode, long size, long mtime, long cti
   }
 
   /// Returns the result of `stat`, which follows a symlink.
-  static UnixFileStat ofTarget(Path path) throws IOException {
+  public static UnixFileStat ofTarget(Path path) throws IOException {
     return read(path);
   }
 

@@ -50,7 +50,7 @@ public final class FileFactCache {
   /// @param kind what the facts say, such as `hashes`
   public FileFactCache(DiskCacheStore store, String kind, Path folder) {
     this.store = store;
-    this.key = Digest.ofLines("file facts 2", kind, PathCanonicalizer.of(folder).toString());
+    this.key = Digest.ofLines("file facts 3", kind, PathCanonicalizer.of(folder).toString());
     store.findValue(key).ifPresent(bytes -> Uncheck.run(() -> load(bytes)));
   }
 

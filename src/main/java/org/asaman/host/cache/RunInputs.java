@@ -55,16 +55,27 @@ public final class RunInputs {
     return snapshot;
   }
 
-  /// Takes a new snapshot of a folder whose contents the command has just verified, such as a
-  /// virtual environment. If a file changed since the previous snapshot, the verification may have
-  /// missed the change, so this method disables caching of the command's result.
+  /// Like [#trackWrite], for a folder in which asaman has changed only some files.
+  public Optional<TreeSnapshot> trackWrite(Path folder, Predicate<Path> mayHaveChanged) {
+    Path key = folder.toAbsolutePath().normalize();
+    Optional<TreeSnapshot> snapshot =
+        trees
+            .getOrDefault(key, Optional.empty())
+            .flatMap(old -> old.refresh(folder, mayHaveChanged));
+    trees.put(key, snapshot);
+    return snapshot;
+  }
+
+  /// Updates the snapshot of a folder whose contents the command has just verified, such as a
+  /// virtual environment. If a file was added or removed meanwhile, the verification may have
+  /// missed that, so this method disables caching of the command's result.
   ///
   /// @param ownFiles the files whose changes are ignored, because asaman itself writes them
   public void trackChecked(Path folder, Path... ownFiles) {
-    Path key = folder.toAbsolutePath().normalize();
-    Optional<TreeSnapshot> before = trees.getOrDefault(key, Optional.empty());
-    Optional<TreeSnapshot> after = trackWrite(folder);
     List<Path> expected = Stream.of(ownFiles).map(PathCanonicalizer::of).toList();
+    Optional<TreeSnapshot> before =
+        trees.getOrDefault(folder.toAbsolutePath().normalize(), Optional.empty());
+    Optional<TreeSnapshot> after = trackWrite(folder, expected::contains);
     if (before.isEmpty()
         || after.isEmpty()
         || !after.get().listChangedFiles(before.get()).allMatch(expected::contains)) {

@@ -33,7 +33,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     for (Release release : environment.releases()) {
       Path info = environment.distInfoDirectory(release);
       boolean complete =
-          Files.exists(info.resolve("METADATA"))
+          environment.files().hasFile(environment.distInfo(release).distInfoPath() + "METADATA")
               && !environment.listInstalledFiles(release).isEmpty();
       if (!complete
           && (planned.test(release.name())
@@ -44,7 +44,14 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     }
     broken.forEach(EnvironmentCleanup::delete);
     try (var infos = Files.newDirectoryStream(environment.sitePackages(), "*.dist-info")) {
-      infos.forEach(info -> removeEmptyParents(info.resolve("RECORD")));
+      for (Path info : infos) {
+        if (environment
+            .files()
+            .pathsUnder(environment.sitePackagesPath() + info.getFileName() + "/")
+            .isEmpty()) {
+          removeEmptyParents(info.resolve("RECORD"));
+        }
+      }
     } catch (IOException e) {
       throw AsamanException.unreadable(environment.root(), e);
     }

@@ -1,7 +1,5 @@
 package org.asaman.sync.install;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +21,6 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -225,9 +222,8 @@ final class ExtraneousPackages {
 
   private List<Requirement> requirements(
       VirtualEnvironment environment, Release release, Set<String> extras) {
-    byte[] metadata = readMetadata(environment, release, "METADATA").getBytes(UTF_8);
     // Skip an invalid requirement, which no installer could use either.
-    return PackageMetadataHeaders.parse(metadata).values("Requires-Dist").stream()
+    return environment.distInfo(release).listRequirements().stream()
         .flatMap(line -> Requirement.tryParse(line.strip()).stream())
         .filter(requirement -> requirement.isKnownToApply(markers, extras))
         .toList();

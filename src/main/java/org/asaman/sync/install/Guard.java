@@ -139,18 +139,18 @@ record Guard(Path site, SyncRequest request) {
     if (!request.usesGuard()) {
       return;
     }
-    List<String> paths =
-        Stream.of(
-                List.of(GuardFiles.STATE),
-                state.get(Field.FILES),
-                state.get(Field.VERIFIED),
-                environment.packages().stream()
-                    .map(info ->
-                        environment.relativizeToSitePackages(info.distInfoPath()) + "INSTALLER")
-                    .toList())
-            .flatMap(List::stream)
-            .filter(path -> InputFile.peek(site.resolve(path).normalize()).exists())
-            .toList();
+    Map<String, UnixFileStat> files = new LinkedHashMap<>();
+    Stream.of(List.of(GuardFiles.STATE), state.get(Field.FILES), state.get(Field.VERIFIED))
+        .flatMap(List::stream)
+        .forEach(path ->
+            InputFile.peek(site.resolve(path).normalize())
+                .stat()
+                .ifPresent(stat -> files.put(path, stat)));
+    environment.packages().stream()
+        .map(info -> info.distInfoPath() + "INSTALLER")
+        .filter(environment.files()::hasFile)
+        .forEach(path ->
+            files.put(environment.relativizeToSitePackages(path), environment.files().stat(path)));
     Set<String> synced = Set.copyOf(state.get(Field.SYNCED));
     long installed =
         environment.releases().stream()
@@ -160,10 +160,15 @@ record Guard(Path site, SyncRequest request) {
         installed == state.wheels().size()
             && !state.get(Field.CHECKSUM).isEmpty()
             && readSections().size() == 1;
-    BigInteger total = paths.stream().map(this::readTime).reduce(BigInteger.ZERO, BigInteger::add);
+    BigInteger total =
+        files.values().stream().map(Guard::readTime).reduce(BigInteger.ZERO, BigInteger::add);
     String text =
         isInOrder
-            ? environment.packages().size() + "\n" + total + "\n" + String.join("\n", paths)
+            ? environment.packages().size()
+                + "\n"
+                + total
+                + "\n"
+                + String.join("\n", files.keySet())
             : "";
     if (!read(site.resolve(GuardFiles.TIMES)).equals(text)) {
       write(site.resolve(GuardFiles.TIMES), text);
@@ -171,13 +176,8 @@ record Guard(Path site, SyncRequest request) {
   }
 
   /// Returns 0 on a file system with whole seconds, where a quick change would keep the time.
-  private BigInteger readTime(String path) {
-    return InputFile.peek(site.resolve(path).normalize())
-        .stat()
-        .map(UnixFileStat::mtime)
-        .filter(nanos -> nanos % TimeUnit.SECONDS.toNanos(1) != 0)
-        .map(BigInteger::valueOf)
-        .orElse(BigInteger.ZERO);
+  private static BigInteger readTime(UnixFileStat file) {
+    return BigInteger.valueOf(file.mtime() % TimeUnit.SECONDS.toNanos(1) == 0 ? 0 : file.mtime());
   }
 
   /// Deletes the file if the text is empty.

@@ -75,7 +75,14 @@ final class InstallManifest {
   /// it.
   private static String identity(VirtualEnvironment environment, Release release) {
     Path distInfo = environment.distInfoDirectory(release);
-    String record = InstallerMark.undo(ProjectDependencyFiles.readText(distInfo.resolve("RECORD")));
+    return release
+        + " "
+        + environment
+            .distInfo(release)
+            .describeRecord("identity", record -> hashRecord(distInfo, InstallerMark.undo(record)));
+  }
+
+  private static String hashRecord(Path distInfo, String record) {
     // `uv sync` 0.14 removes the `REQUESTED` line from an indirect dependency's `RECORD` without
     // reinstalling the package. Put the line back before hashing, so that the hash stays the same.
     String ownLine = distInfo.getFileName() + "/RECORD,,\n";
@@ -83,7 +90,7 @@ final class InstallManifest {
     if (!record.contains(requested)) {
       record = record.replace(ownLine, ownLine + requested + EMPTY_FILE_FIELDS);
     }
-    return release + " " + Digest.ofUtf8(record).hash();
+    return Digest.ofUtf8(record).hash();
   }
 
   /// Whether asaman installed the release for this lock or requirements file.

@@ -5,12 +5,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.build.plan.BuildPlanner;
@@ -29,6 +31,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -78,6 +81,10 @@ public final class InstallStep {
   /// The packages that other tools installed in a shared environment. asaman never removes them.
   private final Set<ProjectName> foreign;
 
+  /// The files and `.dist-info` directories that this run has written since it last read the
+  /// environment.
+  private final Set<Path> touched = new HashSet<>();
+
   /// The releases that this run has installed or reinstalled.
   private final Set<Release> added = new TreeSet<>();
 
@@ -120,7 +127,7 @@ public final class InstallStep {
     this.uvSettings = new Lazy<>(installer::readUvSettings);
     this.manifest = new InstallManifest(venv.folder(), request.input());
     this.fileFacts = new FileFactCache(planner.resources().store(), "hashes", venv.folder());
-    this.environment = readEnvironment();
+    this.environment = readEnvironment(/* fully= */ true);
     this.foreign =
         environment.releases().stream()
             .filter(release ->
@@ -153,7 +160,7 @@ public final class InstallStep {
           .forEach(log.memory()::trackWrite);
       return report;
     } catch (AsamanException e) {
-      environment = readEnvironment();
+      environment = readEnvironment(/* fully= */ true);
       throw e;
     } finally {
       reportChanges(before, Set.copyOf(environment.releases()));
@@ -196,7 +203,7 @@ public final class InstallStep {
               && !(obsolete.isEmpty()
                   && wheels.isEmpty()
                   && folders.isEmpty()
-                  && claim.isCurrent());
+                  && claim.isCurrent(environment));
       if (hasWork || !undecided.isEmpty()) {
         // Fail on an unexpected symlink: uv would follow it and delete the files that it points to.
         failIfAny(
@@ -337,15 +344,19 @@ public final class InstallStep {
         files.addAll(InstalledWheelComparer.listFilesToInstall(environment, hasher.read(wheel))));
     manifest.begin(
         incoming.stream().filter(release -> !foreign.contains(release.name())).toList(), files);
+    VirtualEnvironment before = environment;
+    files.forEach(file ->
+        PortablePath.parse(file)
+            .ifPresent(path -> touched.add(before.sitePackages().resolve(path).normalize())));
     installer.uninstall(removed);
     if (!withManager && !wheels.isEmpty()) {
       installer.install(wheels, hasher);
       added.addAll(incoming);
-      wanted.writeDirectUrls(wheels, new Lazy<>(this::readEnvironment));
+      wanted.writeDirectUrls(wheels, hasher, before.sitePackages());
     }
     if (!withManager) {
       // The build of a local project may import the wheels, so the guard must know them first.
-      claim.write();
+      claim.write(before, incoming, touched::add);
     }
     if (!installLocal(folders, OwnProjectInstaller.Rebuild.ALWAYS)) {
       environment = readEnvironment();
@@ -371,7 +382,8 @@ public final class InstallStep {
     if (rebuild != OwnProjectInstaller.Rebuild.ALWAYS && after.equals(before)) {
       return false;
     }
-    environment = readEnvironment();
+    // The project's build has run outside a sandbox, and may have changed any file.
+    environment = readEnvironment(/* fully= */ true);
     for (Release release : LocalPackages.installed(environment, folders)) {
       Path distInfo = environment.distInfoDirectory(release);
       if (rebuild == OwnProjectInstaller.Rebuild.ALWAYS
@@ -391,14 +403,34 @@ public final class InstallStep {
         .collect(Collectors.toMap(entry -> entry, LocalProjectInputs::installTime));
   }
 
-  /// Lists the files in the virtual environment. Saves the environment's timestamps first, so that
-  /// the next sync notices a file that is added during or after the listing.
   private VirtualEnvironment readEnvironment() {
+    return readEnvironment(/* fully= */ false);
+  }
+
+  /// Lists the files in the virtual environment. Saves their timestamps first, so that the next
+  /// sync notices a file that changes during or after the listing.
+  ///
+  /// @param fully whether to look again at the files that this run has not written
+  private VirtualEnvironment readEnvironment(boolean fully) {
     // The installed files are hard links into uv's cache, so deleting that changes their ctime.
     planner.resources().store().awaitAsyncDeletions();
-    Optional<TreeSnapshot> snapshot = log.memory().trackWrite(venv.folder());
+    Optional<TreeSnapshot> snapshot =
+        fully
+            ? log.memory().trackWrite(venv.folder())
+            : log.memory().trackWrite(venv.folder(), findTouched());
+    touched.clear();
     log.memory().trackWrite(venv.folder().resolve(VirtualEnvironment.CONFIG_FILE_NAME));
     return VirtualEnvironment.of(venv.folder(), snapshot, fileFacts);
+  }
+
+  private Predicate<Path> findTouched() {
+    Path site = environment.sitePackages();
+    touched.addAll(
+        List.of(
+            environment.realRoot().resolve(VirtualEnvironment.MANIFEST_FILE_NAME),
+            site.resolve(GuardFiles.STARTUP_FILE),
+            site.resolve(GuardFiles.PACKAGE)));
+    return path -> touched.contains(path) || touched.contains(path.getParent());
   }
 
   /// Throws if the environment differs from the wheels, and warns of what the gate tolerates.

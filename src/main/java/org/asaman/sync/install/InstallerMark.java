@@ -24,11 +24,6 @@ record InstallerMark(Path distInfo) {
     return record.replace("/INSTALLER," + FIELDS, "/INSTALLER," + UV_FIELDS);
   }
 
-  boolean exists() {
-    return ProjectDependencyFiles.readPrefix(distInfo.resolve("INSTALLER"), 16)
-        .equals(GuardFiles.INSTALLER);
-  }
-
   void write() {
     String start = distInfo.getFileName() + "/INSTALLER,";
     ExceptionTranslator.write(

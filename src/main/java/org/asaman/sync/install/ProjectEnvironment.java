@@ -105,12 +105,8 @@ public record ProjectEnvironment(
 
   /// Whether the environment exists. A partly created environment does not count.
   boolean exists() {
-    return place
-        .flatMap(RequestedPythonVersion::fromVirtualEnvironment)
-        .filter(python ->
-            OperatingSystem.isWindows()
-                || FileAccessTracker.isDirectory(
-                    folder().resolve("lib/python" + python.minor() + "/site-packages")))
+    return findSitePackages()
+        .filter(site -> OperatingSystem.isWindows() || FileAccessTracker.isDirectory(site))
         .isPresent();
   }
 
@@ -154,5 +150,18 @@ public record ProjectEnvironment(
         .resolve(OperatingSystem.current().scriptPath("python"))
         .toAbsolutePath()
         .normalize();
+  }
+
+  /// Returns the real path of `site-packages`, without listing the environment.
+  Optional<Path> findSitePackages() {
+    return place
+        .flatMap(RequestedPythonVersion::fromVirtualEnvironment)
+        .map(python ->
+            PathCanonicalizer.of(
+                folder()
+                    .resolve(
+                        OperatingSystem.isWindows()
+                            ? "Lib/site-packages"
+                            : "lib/python" + python.minor() + "/site-packages")));
   }
 }

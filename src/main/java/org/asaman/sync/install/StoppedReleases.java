@@ -17,6 +17,14 @@ import org.asaman.formats.requirements.Release;
 /// Keeps the releases that the gate has stopped from running in an existing environment. Another
 /// installer may have put them there already, as `uv add` does.
 public record StoppedReleases(ProjectEnvironment venv) {
+  /// Whether the guard still refuses a release that an earlier sync has stopped.
+  public boolean isAnyRefused() {
+    return venv.findSitePackages()
+        .filter(site ->
+            !new Guard(site, venv.request()).readState().get(GuardState.Field.STOPPED).isEmpty())
+        .isPresent();
+  }
+
   /// Hands the stopped releases to the guard.
   ///
   /// @return a warning if one of them is installed

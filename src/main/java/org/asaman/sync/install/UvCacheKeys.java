@@ -117,7 +117,12 @@ final class UvCacheKeys {
   }
 
   private void addPath(Path path) {
-    InputFile file = InputFile.peek(FileAccessTracker.trackChangeTime(path));
+    InputFile file = InputFile.peek(path);
+    // uv takes the time at which a directory was made, so its entries do not matter.
+    Path _ =
+        file.isDirectory()
+            ? FileAccessTracker.trackType(path)
+            : FileAccessTracker.trackChangeTime(path);
     if (!file.exists()) {
       return;
     }

@@ -1,18 +1,21 @@
 package org.asaman.sync.install;
 
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.asaman.check.input.venv.InstalledDistInfo;
 import org.asaman.check.input.venv.VirtualEnvironment;
-import org.asaman.formats.archive.ArchiveMemberPaths;
-import org.asaman.formats.wheel.WheelPath;
+import org.asaman.formats.requirements.Release;
 import org.asaman.host.project.InterpreterFilteredRequirements;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.WheelFile;
 
 /// Tells the guard that the installed packages are the project's wheels.
-record WheelClaim(Guard guard, GuardState state, List<InstallerMark> marks) {
+record WheelClaim(Guard guard, GuardState state, Set<String> distInfos) {
   /// @param input the requirements that the sync builds or downloads for the environment's Python
   static WheelClaim of(
       VirtualEnvironment environment,
@@ -22,25 +25,44 @@ record WheelClaim(Guard guard, GuardState state, List<InstallerMark> marks) {
       WheelHasher hasher) {
     Map<String, String> wheels = new TreeMap<>();
     for (WheelFile wheel : wanted.files()) {
-      hasher.read(wheel).sha256ByPath().keySet().stream()
-          .filter(member -> WheelPath.isDistInfoFile(member, "METADATA"))
-          .forEach(member -> wheels.put(ArchiveMemberPaths.parent(member), wheel.digest().hash()));
+      hasher.findDistInfo(wheel).ifPresent(distInfo -> wheels.put(distInfo, wheel.digest().hash()));
     }
     Path site = environment.sitePackages();
     Guard guard = new Guard(site, project.request());
-    return new WheelClaim(
-        guard,
-        guard.describe(project.input(), input, wheels),
-        wheels.keySet().stream().map(site::resolve).map(InstallerMark::new).toList());
+    return new WheelClaim(guard, guard.describe(project.input(), input, wheels), wheels.keySet());
   }
 
-  boolean isCurrent() {
-    return marks.stream().allMatch(InstallerMark::exists) && !guard.isOutdated(state);
+  boolean isCurrent(VirtualEnvironment environment) {
+    return listUnmarked(environment).isEmpty() && !guard.isOutdated(state);
+  }
+
+  private Set<String> listUnmarked(VirtualEnvironment environment) {
+    Set<String> unmarked = new TreeSet<>(distInfos);
+    environment.packages().stream()
+        .filter(InstalledDistInfo::isInstalledByAsaman)
+        .forEach(info ->
+            unmarked.remove(
+                String.valueOf(environment.distInfoDirectory(info.release()).getFileName())));
+    return unmarked;
   }
 
   /// Call this only while every wheel is installed.
-  void write() {
-    marks.stream().filter(mark -> !mark.exists()).forEach(InstallerMark::write);
+  ///
+  /// @param before the environment before `installed` were installed
+  /// @param onWrite gets each `.dist-info` directory that this changes
+  void write(VirtualEnvironment before, Collection<Release> installed, Consumer<Path> onWrite) {
+    Set<String> unmarked = listUnmarked(before);
+    before.releases().stream()
+        .filter(installed::contains)
+        .map(release -> String.valueOf(before.distInfoDirectory(release).getFileName()))
+        .filter(distInfos::contains)
+        .forEach(unmarked::add);
+    unmarked.stream()
+        .map(guard.site()::resolve)
+        .forEach(distInfo -> {
+          onWrite.accept(distInfo);
+          new InstallerMark(distInfo).write();
+        });
     guard.update(state);
   }
 }

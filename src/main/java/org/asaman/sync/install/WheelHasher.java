@@ -9,8 +9,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.asaman.check.venv.WheelFileHashes;
+import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelPath;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.concurrent.ComputeOnceMap;
 import org.asaman.host.concurrent.ParallelTasks;
@@ -35,6 +37,14 @@ public final class WheelHasher implements AutoCloseable {
 
   WheelFileHashes read(WheelFile wheel) {
     return hashed.get(wheel.file(), () -> findOrHash(wheel));
+  }
+
+  /// Returns the name of the wheel's `.dist-info` directory.
+  Optional<String> findDistInfo(WheelFile wheel) {
+    return read(wheel).sha256ByPath().keySet().stream()
+        .filter(member -> WheelPath.isDistInfoFile(member, "METADATA"))
+        .findFirst()
+        .map(ArchiveMemberPaths::parent);
   }
 
   private WheelFileHashes findOrHash(WheelFile wheel) {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.build.lock.file.BuildLock;
 import org.asaman.build.lock.file.LockedInterpreter;
@@ -26,7 +25,6 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectUrlJson;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -170,12 +168,12 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         .filter(entry ->
             !List.of(entry.release()).equals(installed.get(entry.release().name()))
                 || drift.findingsByRelease().containsKey(entry.release())
-                || Files.notExists(environment.distInfoDirectory(entry.release()).resolve("RECORD"))
-                || !ProjectDependencyFiles.readPrefix(
-                        environment
-                            .distInfoDirectory(entry.release())
-                            .resolve(DirectUrlJson.FILE_NAME),
-                        1 << 16)
+                || !environment
+                    .files()
+                    .hasFile(environment.distInfo(entry.release()).distInfoPath() + "RECORD")
+                || !environment
+                    .distInfo(entry.release())
+                    .readInstallerFile(DirectUrlJson.FILE_NAME)
                     .equals(DirectUrlJson.render(entry.line()).orElse("")))
         .map(Entry::wheel)
         .toList();
@@ -183,12 +181,12 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
 
   /// Writes `direct_url.json` for each wheel built from a commit or an archive. Without that file,
   /// `uv run` would replace the wheel with its own build.
-  void writeDirectUrls(List<WheelFile> installed, Supplier<VirtualEnvironment> environment) {
+  void writeDirectUrls(List<WheelFile> installed, WheelHasher hasher, Path site) {
     for (WheelFile wheel : installed) {
       Entry entry = Objects.requireNonNull(byName.get(wheel.name().name()));
       Optional<String> json = DirectUrlJson.render(entry.line());
       if (json.isPresent()) {
-        Path info = environment.get().distInfoDirectory(entry.release());
+        Path info = site.resolve(hasher.findDistInfo(wheel).orElseThrow());
         String line = info.getFileName() + "/" + DirectUrlJson.FILE_NAME + ",,\n";
         ExceptionTranslator.write(
             info,

@@ -31,6 +31,7 @@ public final class SyncLog implements ProgressListener {
   private volatile ProgressListener observer = _ -> {};
   private volatile UnaryOperator<Message> adapter = UnaryOperator.identity();
   private volatile boolean worked;
+  private volatile boolean needsRetry;
   private boolean isHolding;
 
   public SyncLog(
@@ -141,7 +142,7 @@ public final class SyncLog implements ProgressListener {
       return;
     }
     if (event instanceof ProgressEvent.UncacheableRun) {
-      memory.markUncacheable();
+      requestRetry();
     }
     if (event instanceof ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)) {
       worked = true;
@@ -158,13 +159,20 @@ public final class SyncLog implements ProgressListener {
     return worked ? List.of() : List.copyOf(messages);
   }
 
-  /// Returns the state of the files and variables that this sync read, or empty if its output must
-  /// not be cached. That is the case if the sync changed files and also printed a warning, because
-  /// the warning may no longer apply.
+  /// Makes the next `asaman sync` run in full, because something could not be reached.
+  public void requestRetry() {
+    needsRetry = true;
+  }
+
+  /// Whether the next `asaman sync` may repeat the output. It may not if this one changed files and
+  /// also printed a warning, because the warning may no longer apply.
+  public boolean isRepeatable() {
+    return !needsRetry
+        && !(worked && messages.stream().anyMatch(ProgressEvent.Warning.class::isInstance));
+  }
+
+  /// Returns the state of the files and variables that this sync read, or empty if it cannot tell.
   public Optional<RunInputs.Snapshot> snapshotInputs() {
-    if (worked && messages.stream().anyMatch(ProgressEvent.Warning.class::isInstance)) {
-      return Optional.empty();
-    }
     memory.watchReads();
     return memory.snapshot();
   }

@@ -36,13 +36,12 @@ import org.asaman.sync.verifiedfile.CheckComment;
 public final class UpdateStep {
   private final WheelBuildService engine;
   private final SyncLog log;
-  private final boolean checksAll;
+  private final UpdateScope scope;
   private final Map<Release, CheckComment> checkComments = new HashMap<>();
   private int trustedCount;
 
-  /// @param checksAll whether [BacklogCheck] will run too
-  public UpdateStep(WheelBuildService engine, SyncLog log, boolean checksAll) {
-    this.checksAll = checksAll;
+  public UpdateStep(WheelBuildService engine, SyncLog log, UpdateScope scope) {
+    this.scope = scope;
     this.engine = engine;
     this.log = log;
   }
@@ -91,8 +90,18 @@ public final class UpdateStep {
           .ifPresent(this::addComment);
     }
     updates.values().removeIf(wheels -> wheels.stream().allMatch(baseline::isKnown));
-    if (checksAll) {
-      leaveToBacklog(updates, listed);
+    switch (scope) {
+      case NEW ->
+          keepComments(
+              updates,
+              listed,
+              comment ->
+                  comment.status() == CheckComment.Status.UNREACHABLE
+                      && !new StoppedUpdates(plan.project()).contains(comment.release()));
+      case PENDING -> {}
+      // The check of the backlog can record their stops, and one of those must not keep it from
+      // starting.
+      case ALL -> keepComments(updates, listed, CheckComment::isPending);
     }
     if (updates.isEmpty()) {
       return new VerificationRunResult(List.of(), VerificationScope.NONE);
@@ -126,12 +135,14 @@ public final class UpdateStep {
     return new VerificationRunResult(List.of(), VerificationScope.NONE.withOnlyFact(reason));
   }
 
-  /// Takes out the releases that the verified file already lists. The check of the backlog can
-  /// record their stops, and one of those must not keep it from starting.
-  private void leaveToBacklog(Map<Release, List<PlannedWheel>> updates, VerifiedFileIndex listed) {
+  /// Takes out the releases that the verified file already lists with such a comment.
+  private void keepComments(
+      Map<Release, List<PlannedWheel>> updates,
+      VerifiedFileIndex listed,
+      Predicate<CheckComment> filter) {
     for (CheckComment comment : listed.checkComments().values()) {
       List<PlannedWheel> wheels = updates.get(comment.release());
-      if (comment.isPending()
+      if (filter.test(comment)
           && wheels != null
           && wheels.stream().map(PlannedWheel::chosenWheel).allMatch(listed::has)) {
         addComment(comment);
@@ -205,7 +216,7 @@ public final class UpdateStep {
       Map<Release, UpdateCheckResult> results,
       VerificationPolicy policy,
       SyncProject project,
-      VerificationScope scope) {
+      VerificationScope coverage) {
     StoppedUpdates earlierStops = new StoppedUpdates(project);
     List<WheelVerificationVerdict> verdicts = new ArrayList<>();
     for (PlannedWheel planned : wheels) {
@@ -228,7 +239,7 @@ public final class UpdateStep {
         }
       }
     }
-    return new VerificationRunResult(verdicts, scope);
+    return new VerificationRunResult(verdicts, coverage);
   }
 
   /// Says how many new releases [#run] has trusted because the project's first lock had them.
@@ -251,7 +262,7 @@ public final class UpdateStep {
         .filter(UpdateCheckResult::isIncomplete)
         .findFirst()
         .ifPresent(update -> {
-          log.memory().markUncacheable();
+          log.requestRetry();
           log.note(
               Message.of("the next sync tries again to reach the code host")
                   .withCause(update.obstacle().orElseThrow().detail()));

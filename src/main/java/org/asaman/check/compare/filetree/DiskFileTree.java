@@ -14,12 +14,14 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.InputFile;
+import org.asaman.formats.snapshot.UnixFileStat;
 import org.asaman.host.cache.FileFactCache;
 import org.asaman.host.cache.TreeSnapshot;
 
@@ -30,36 +32,34 @@ public final class DiskFileTree implements FileTree {
   private static final ThreadLocal<FileContentFingerprint.Hasher> HASHER =
       ThreadLocal.withInitial(FileContentFingerprint.Hasher::new);
 
-  private record FileEntry(Path file, boolean isRegularFile, boolean isSymlink) {}
+  private record FileEntry(
+      Path file, UnixFileStat stat, boolean isRegularFile, boolean isSymlink) {}
 
   private final Map<String, FileEntry> entries = new HashMap<>();
   private final NavigableSet<String> paths = new TreeSet<>();
   private final Map<String, FileContentFingerprint> fingerprintCache = new ConcurrentHashMap<>();
 
-  /// The files' states and what earlier runs have learned about them; empty if every file is read.
-  private final Optional<Memory> memory;
-
-  private record Memory(TreeSnapshot snapshot, FileFactCache facts) {}
+  /// What earlier runs have learned about the files; empty if every file is read.
+  private final Optional<FileFactCache> facts;
 
   /// Like [#scanUntrusted], but takes the files from a snapshot of the directory, and reads only
   /// those that may have changed since `facts` were saved.
   public static DiskFileTree ofSnapshot(
       Path directory, TreeSnapshot snapshot, FileFactCache facts) {
-    return new DiskFileTree(directory, new Memory(snapshot, facts));
+    return new DiskFileTree(directory, snapshot, facts);
   }
 
-  private DiskFileTree(Path root, Memory memory) {
-    this.memory = Optional.of(memory);
+  private DiskFileTree(Path root, TreeSnapshot snapshot, FileFactCache facts) {
+    this.facts = Optional.of(facts);
     int prefixLength = root.resolve("name").toString().length() - "name".length();
-    memory
-        .snapshot()
+    snapshot
         .stats()
         .forEach((file, stat) -> {
           if (!stat.isDirectory()) {
             add(
                 root,
                 file.toString().substring(prefixLength),
-                new FileEntry(file, stat.isRegularFile(), stat.isSymlink()));
+                new FileEntry(file, stat, stat.isRegularFile(), stat.isSymlink()));
           }
         });
   }
@@ -76,7 +76,7 @@ public final class DiskFileTree implements FileTree {
   }
 
   private DiskFileTree(Path root, boolean isTrusted, Predicate<Path> shouldSkipDirectory) {
-    this.memory = Optional.empty();
+    this.facts = Optional.empty();
     Deque<Path> directories = new ArrayDeque<>(List.of(root));
     while (!directories.isEmpty()) {
       Path directory = directories.pop();
@@ -92,7 +92,11 @@ public final class DiskFileTree implements FileTree {
           add(
               root,
               PortablePath.relativize(root, path),
-              new FileEntry(path, isRegularFile, !isRegularFile && file.isSymlink()));
+              new FileEntry(
+                  path,
+                  file.stat().orElse(UnixFileStat.NONE),
+                  isRegularFile,
+                  !isRegularFile && file.isSymlink()));
         } else if (!shouldSkipDirectory.test(path)) {
           directories.push(path);
         }
@@ -126,6 +130,11 @@ public final class DiskFileTree implements FileTree {
     return requireEntry(path).file();
   }
 
+  /// Returns the state that a file had when this tree was made.
+  public UnixFileStat stat(String path) {
+    return requireEntry(path).stat();
+  }
+
   public boolean isRegularFile(String path) {
     return hasFile(path) && requireEntry(path).isRegularFile();
   }
@@ -136,23 +145,24 @@ public final class DiskFileTree implements FileTree {
   }
 
   public String sha256(String path) {
-    return findFact("SHA-256", path)
-        .orElseGet(() -> putFact("SHA-256", path, fingerprint(path).sha256()));
+    return remember("", path, () -> fingerprint(path).sha256());
+  }
+
+  /// Returns something that depends only on a file's content. Calls `reader` only if the file may
+  /// have changed since an earlier call, in this run or another.
+  public String remember(String kind, String path, Supplier<String> reader) {
+    return findFact(kind, path).orElseGet(() -> putFact(kind, path, reader.get()));
   }
 
   /// Returns what [#putFact] has kept about a file, unless the file may have changed since.
   public Optional<String> findFact(String kind, String path) {
-    return memory.flatMap(earlier ->
-        earlier
-            .facts()
-            .find(
-                kind + " " + path,
-                Objects.requireNonNull(earlier.snapshot().stats().get(toDiskPath(path)))));
+    return facts.flatMap(earlier -> earlier.find(kind + " " + path, stat(path)));
   }
 
-  /// Keeps a fact for later runs, and returns it. Call [#findFact] before you read the file.
+  /// Saves something about a file for later runs, and returns it. Call [#findFact] before you read
+  /// the file.
   public String putFact(String kind, String path, String fact) {
-    memory.ifPresent(earlier -> earlier.facts().put(kind + " " + path, fact));
+    facts.ifPresent(earlier -> earlier.put(kind + " " + path, fact));
     return fact;
   }
 

@@ -5,7 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.check.compare.filetree.DiskFileTree;
 import org.asaman.check.compare.filetree.FileContentClassifier;
@@ -13,6 +16,7 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.project.DirectUrlJson;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
@@ -28,6 +32,7 @@ import org.asaman.formats.wheel.WheelRecordFile;
 public record InstalledDistInfo(
     Release release, DiskFileTree files, String sitePackagesPath, String distInfoPath) {
   private static final int MAX_RECORD_BYTES = 64 << 20;
+  private static final int MAX_INSTALLER_FILE_BYTES = 1 << 20;
 
   private static final Pattern INSTALLER_METADATA_PATTERN =
       Pattern.compile("INSTALLER|REQUESTED|RECORD|direct_url\\.json|uv_(cache|build)\\.json");
@@ -51,10 +56,40 @@ public record InstalledDistInfo(
   }
 
   public boolean isInstalledByAsaman() {
-    return files
-        .readBytes(distInfoPath + "INSTALLER")
-        .filter(content -> new String(content, UTF_8).equals(GuardFiles.INSTALLER))
-        .isPresent();
+    return readInstallerFile("INSTALLER").equals(GuardFiles.INSTALLER);
+  }
+
+  /// Returns the text of a small file such as `direct_url.json`, or `""` if there is none.
+  public String readInstallerFile(String name) {
+    return remember("text", name, MAX_INSTALLER_FILE_BYTES, content -> new String(content, UTF_8));
+  }
+
+  /// Returns the `Requires-Dist` values of the package's metadata.
+  public List<String> listRequirements() {
+    String values =
+        remember(
+            "requirements",
+            "METADATA",
+            MAX_RECORD_BYTES,
+            content ->
+                String.join("\0", PackageMetadataHeaders.parse(content).values("Requires-Dist")));
+    return values.isEmpty() ? List.of() : List.of(values.split("\0"));
+  }
+
+  /// Returns something that depends only on the text of `RECORD`, and reads that file only if it
+  /// has changed since `reader` last ran.
+  public String describeRecord(String kind, UnaryOperator<String> reader) {
+    return files.isRegularFile(distInfoPath + "RECORD")
+        ? remember(
+            kind, "RECORD", MAX_RECORD_BYTES, content -> reader.apply(new String(content, UTF_8)))
+        : reader.apply("");
+  }
+
+  private String remember(String kind, String name, int maxBytes, Function<byte[], String> reader) {
+    String path = distInfoPath + name;
+    return files.isRegularFile(path)
+        ? files.remember(kind, path, () -> files.readBytes(path, maxBytes).map(reader).orElse(""))
+        : "";
   }
 
   public boolean hasDirectUrl() {
@@ -64,8 +99,8 @@ public record InstalledDistInfo(
   /// Returns the local directory that the package's `direct_url.json` names as its source. A
   /// malicious package can forge this value.
   Optional<UrlOrPathRequirement> readSourceDirectory() {
-    return files
-        .readBytes(distInfoPath + "direct_url.json")
+    return Optional.of(readInstallerFile("direct_url.json").getBytes(UTF_8))
+        .filter(_ -> hasDirectUrl())
         .flatMap(directUrlJson -> DirectUrlJson.parseSourceFolder(directUrlJson, release.name()));
   }
 
@@ -82,18 +117,32 @@ public record InstalledDistInfo(
     return files.pathsUnder(distInfoPath).stream()
         .filter(this::isInstallerMetadata)
         .filter(path ->
-            files
-                .readBytes(path, MAX_RECORD_BYTES)
-                .filter(
-                    path.endsWith(".json")
-                        ? FileContentClassifier::isJson
-                        : FileContentClassifier::isPlainText)
-                .isPresent());
+            !remember(
+                    "well-formed",
+                    path.substring(distInfoPath.length()),
+                    MAX_RECORD_BYTES,
+                    content ->
+                        (path.endsWith(".json")
+                                ? FileContentClassifier.isJson(content)
+                                : FileContentClassifier.isPlainText(content))
+                            ? "yes"
+                            : "")
+                .isEmpty());
   }
 
   /// Returns the paths in the package's `RECORD` that exist as regular files.
   public List<String> listInstalledFiles() {
-    return readRecordEntries().stream()
+    String paths =
+        remember(
+            "paths",
+            "RECORD",
+            MAX_RECORD_BYTES,
+            content ->
+                parseRecord(content).stream()
+                    .map(WheelRecordFile.Entry::path)
+                    .collect(Collectors.joining("\0")));
+    return Stream.of(paths.split("\0"))
+        .filter(path -> !path.isEmpty())
         .map(this::toEnvironmentPath)
         .filter(files::isRegularFile)
         .distinct()
@@ -104,22 +153,25 @@ public record InstalledDistInfo(
   /// them was modified or deleted.
   Optional<List<String>> listFilesIfUnmodified() {
     List<WheelRecordFile.Entry> hashedEntries =
-        readRecordEntries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
+        files
+            .readBytes(distInfoPath + "RECORD", MAX_RECORD_BYTES)
+            .map(InstalledDistInfo::parseRecord)
+            .orElse(List.of())
+            .stream()
+            .filter(entry -> !entry.hash().isEmpty())
+            .toList();
     return !hashedEntries.isEmpty()
             && hashedEntries.stream()
                 .allMatch(entry ->
-                    files.isRegularFile(toEnvironmentPath(entry))
-                        && entry.hasSha256(files.sha256(toEnvironmentPath(entry))))
-        ? Optional.of(hashedEntries.stream().map(this::toEnvironmentPath).toList())
+                    files.isRegularFile(toEnvironmentPath(entry.path()))
+                        && entry.hasSha256(files.sha256(toEnvironmentPath(entry.path()))))
+        ? Optional.of(hashedEntries.stream().map(entry -> toEnvironmentPath(entry.path())).toList())
         : Optional.empty();
   }
 
-  private List<WheelRecordFile.Entry> readRecordEntries() {
+  private static List<WheelRecordFile.Entry> parseRecord(byte[] content) {
     try {
-      return files
-          .readBytes(distInfoPath + "RECORD", MAX_RECORD_BYTES)
-          .map(content -> WheelRecordFile.parse(content, ArchiveLimits.DEFAULT.maxMembers()))
-          .orElse(List.of());
+      return WheelRecordFile.parse(content, ArchiveLimits.DEFAULT.maxMembers());
     } catch (IllegalArgumentException _) {
       return List.of();
     }
@@ -127,15 +179,16 @@ public record InstalledDistInfo(
 
   /// Returns the path of a `RECORD` entry relative to the virtual environment's root, or an empty
   /// string if the path is invalid.
-  private String toEnvironmentPath(WheelRecordFile.Entry entry) {
-    if (files.hasFile(sitePackagesPath + entry.path())) {
-      return sitePackagesPath + entry.path();
+
+  private String toEnvironmentPath(String path) {
+    if (files.hasFile(sitePackagesPath + path)) {
+      return sitePackagesPath + path;
     }
     try {
       Path sitePackages =
           files.toDiskPath(distInfoPath + "RECORD").resolveSibling("..").normalize();
       // The path may be absolute, as when Poetry installs the user's own project.
-      Path file = Path.of(entry.path());
+      Path file = Path.of(path);
       return ArchiveMemberPaths.join(
           sitePackagesPath,
           PortablePath.relativize(
