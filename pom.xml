@@ -16,12 +16,16 @@
   </licenses>
 
   <properties>
-    <!-- ./check fast has a folder of its own, or a full build would keep its classes unchecked. -->
+    <!-- ./check and ./check fast have folders of their own, or a full build would keep their classes unchecked. -->
     <target>${project.basedir}/target</target>
     <!-- SystemPathsTest needs indyWithConstants, which keeps the parts of a text together. -->
     <concat>inline</concat>
-    <!-- A pattern of the files that Error Prone leaves out. ./check fast sets it. -->
+    <!-- A pattern of the files that Error Prone leaves out. ./check and ./check fast set it. -->
     <unchanged>none</unchanged>
+    <!-- The tag of the long forms of tests. ./check heavy runs them. -->
+    <excludedGroups>heavy</excludedGroups>
+    <!-- Most tests wait for other programs half of the time. -->
+    <forkCount>1.5C</forkCount>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Every entry of the jar carries this time: two builds of one commit are equal. -->
@@ -346,8 +350,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
         <configuration>
-          <!-- Most tests wait for other programs half of the time. -->
-          <forkCount>1.5C</forkCount>
           <!-- Without certificates of the platform: the linked run-time image has none either. The tests are too short for the optimising JIT compiler to pay off, so the options limit it to hashing and TLS, and turn off its profiling. -->
           <!-- asaman asks for full garbage collections to keep its memory low. Here each one would also go through what earlier tests left. -->
           <argLine>-Djavax.net.ssl.trustStore=/dev/null -Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties -Xmx2g -XX:+UseSerialGC -XX:+DisableExplicitGC -XX:Tier4InvocationThreshold=5000000 -XX:Tier4MinInvocationThreshold=600000 -XX:Tier4CompileThreshold=15000000 -XX:Tier4BackEdgeThreshold=40000000 -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::*,0.001 -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.001 --enable-native-access=ALL-UNNAMED</argLine>

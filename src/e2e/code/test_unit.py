@@ -8,6 +8,8 @@ from harness import CHECKOUT, java_tests, maven
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(5400)]
 OPTIONAL_PREREQUISITES = "root faketime cargo patchelf bzip2 zstd postgresql".split()
+# pom.xml excludes the tests with the JUnit tag `heavy`. No test has the tag `unused`.
+RUN_HEAVY_TESTS = "-DexcludedGroups=unused"
 
 
 def mark_optional_prerequisites(test):
@@ -28,8 +30,13 @@ def checkout(shared):
 @pytest.mark.main
 @pytest.mark.included_in("test_all_java_tests_and_maven_checks_pass")
 def test_quick_java_tests_pass(checkout, subtests, request):
-    maven.run_tests(checkout, subtests, "target", "test", maven.format_test_filter_option(java_tests.list_quick_classes()))
-    maven.report_processor_times(checkout / "target", request.node)
+    """This build needs its own directory, target/quick, because it skips the Error Prone linter.
+
+    The tests are so short that a second JVM would spend more time on warming up than on them.
+    """
+    options = ["-Dunchanged=.*", "-DforkCount=1", maven.format_test_filter_option(java_tests.list_quick_classes())]
+    maven.run_tests(checkout, subtests, "target/quick", "test", *options)
+    maven.report_processor_times(checkout / "target/quick", request.node)
 
 
 @mark_optional_prerequisites
@@ -39,9 +46,15 @@ def test_all_java_tests_and_maven_checks_pass(checkout, subtests, request):
 
 
 @pytest.mark.heavy
+@mark_optional_prerequisites
+def test_long_forms_of_java_tests_pass(checkout, subtests):
+    maven.run_tests(checkout, subtests, "target", "test", "-Dgroups=heavy", RUN_HEAVY_TESTS)
+
+
+@pytest.mark.heavy
 def test_expensive_random_java_tests_pass_with_more_cases(checkout, subtests):
-    classes = ["VerifyWheelsPropertyTest", "TamperedBuildInputsPropertyTest", "UploaderPropertyTest"]
-    maven.run_tests(checkout, subtests, "target", "test", "-Dcases=40", "-Dgames=8", maven.format_test_filter_option(classes))
+    classes = ["VerifyWheelsPropertyTest", "TamperedBuildInputsPropertyTest", "UploaderPropertyTest", "GreedyRequirementResolverTest"]
+    maven.run_tests(checkout, subtests, "target", "test", "-Dcases=40", "-Dgames=8", RUN_HEAVY_TESTS, maven.format_test_filter_option(classes))
 
 
 @pytest.mark.fast(only=True)
