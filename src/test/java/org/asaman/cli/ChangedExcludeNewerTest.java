@@ -14,6 +14,7 @@ import java.util.Map;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ final class ChangedExcludeNewerTest {
     fixture.commit();
   }
 
+  @Tag("heavy")
   @ParameterizedTest
   @CsvSource({UV_SETTINGS, OWN_SETTINGS})
   void keepsEveryLineWhilePinsFit(String file) throws Exception {
@@ -99,6 +101,11 @@ final class ChangedExcludeNewerTest {
   }
 
   @Test
+  void keepsEveryLineWhilePinsFitDateOfUv() throws Exception {
+    keepsEveryLineWhilePinsFit(UV_SETTINGS);
+  }
+
+  @Test
   void keepsEveryLineIfLimitsAreAdded() throws Exception {
     List<String> generatedFiles = readGeneratedFiles();
     setLimit(
@@ -110,6 +117,7 @@ final class ChangedExcludeNewerTest {
     assertExitCode(0, fixture.verify("--since", "HEAD"));
   }
 
+  @Tag("heavy")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -129,6 +137,11 @@ final class ChangedExcludeNewerTest {
     assertThat(fixture.read(DEMO_WHEEL + ".build.json")).contains("tool-1.0-py3");
     assertExitCode(0, fixture.sync("--locked"));
     assertExitCode(0, fixture.verify("--since", "HEAD"));
+  }
+
+  @Test
+  void pinsAgainOnlyWhatNoLongerFitsOwnDate() throws Exception {
+    pinsAgainOnlyWhatNoLongerFits(OWN_SETTINGS, "exclude-newer = '2024-02-10'");
   }
 
   @Test

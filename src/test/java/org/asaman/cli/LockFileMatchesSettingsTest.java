@@ -17,6 +17,7 @@ import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ final class LockFileMatchesSettingsTest {
         line + "\n" + (Files.exists(fixture.projectDir.resolve(file)) ? fixture.read(file) : ""));
   }
 
+  @Tag("heavy")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -65,6 +67,13 @@ final class LockFileMatchesSettingsTest {
     assertExitCode(1, fixture.verify(), "uploaded on " + LATE_UPLOAD_TIME, "asaman sync");
     assertExitCode(0, fixture.sync());
     assertExitCode(0, fixture.verify());
+  }
+
+  /// [ChangedExcludeNewerTest] has a late version of the tool, with each kind of setting.
+  @Test
+  void rejectsLateWheelOfOldBuildDependency() throws Exception {
+    rejectsBuildDependencyUploadedAfterCutoffDate(
+        "uv.toml", "exclude-newer = '2024-02-10'", "1.0", "tool-1.0-1-py3-none-any.whl");
   }
 
   @ParameterizedTest

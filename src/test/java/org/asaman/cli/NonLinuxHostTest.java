@@ -38,6 +38,8 @@ class NonLinuxHostTest {
         new ArrayList<>(
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Dos.name=" + osName,
                 "-Dasaman.uv=" + TestPrerequisites.findUv(),
                 "-cp",

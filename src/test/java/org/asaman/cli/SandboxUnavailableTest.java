@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.host.process.ChildProcess;
 import org.asaman.testing.TestPrerequisites;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class SandboxUnavailableTest {
     assertThat(result.exitCode()).isEqualTo(1);
   }
 
+  @Tag("heavy")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -92,6 +94,11 @@ final class SandboxUnavailableTest {
       assertFailsWithSandboxError(runWithoutSandboxSupport(fixture, commandLine));
       assertThat(fixture.index.requests()).isEmpty();
     }
+  }
+
+  @Test
+  void buildsNothingWithoutSandbox() throws Exception {
+    reportsMissingSandboxBeforeContactingIndex("build requirements.txt");
   }
 
   @Test

@@ -19,6 +19,7 @@ import org.asaman.testing.ScriptedSdist;
 import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.TestPrerequisites;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ final class StressCommandTest {
     assertThat(readCauses(wheel, "naked")).isEmpty();
   }
 
+  @Tag("heavy")
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -77,6 +79,12 @@ final class StressCommandTest {
     assertThat(reportedCause.path("hint").asString()).isNotBlank();
   }
 
+  @Test
+  void identifiesKernelAsCauseOfNondeterministicBuild() throws IOException {
+    identifiesCauseOfNondeterministicBuild("kernel", "files['x.txt'] = os.uname().release");
+  }
+
+  @Tag("heavy")
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -105,12 +113,30 @@ final class StressCommandTest {
     assertThat(wheel.at("/naked/0/hint").asString()).isNotBlank();
   }
 
+  /// One build records each detail that [#explainsWhyPipStyleBuildIsNotReproducible] has a row for.
+  @Test
+  void hidesEveryDetailOfTheMachineFromTheBuild() throws IOException {
+    String code =
+        """
+        open("new", "w").close()
+        files["x.txt"] = repr([
+            os.getcwd(), os.path.expanduser("~"), pwd.getpwuid(os.getuid()).pw_name, socket.gethostname(),
+            os.stat("new").st_mode, locale.setlocale(locale.LC_ALL, ""), time.strftime("%H", time.localtime(0)),
+            "".join(set("abcdefghijklm")), os.listdir("data"), os.environ.get("CI"), sorted(os.environ),
+            sys.stdout.isatty(), os.stat("data/a").st_mtime, tempfile.mkdtemp()])
+        """;
+
+    assertThat(runStress(0, new ScriptedSdist("suspect", code)).path("verdict").asString())
+        .isEqualTo("reproducible");
+  }
+
   @Test
   void allowsBuildBackendToReconfigureStdout() throws IOException {
     ScriptedSdist project = new ScriptedSdist("clean", "sys.stdout.reconfigure(errors='replace')");
     assertThat(readCauses(runStress(0, project, "--without-asaman"), "naked")).isEmpty();
   }
 
+  @Tag("heavy")
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -127,6 +153,14 @@ final class StressCommandTest {
     assertThat(readCauses(wheel, "causes")).containsExactly(expectedCauses.split(","));
   }
 
+  @Test
+  void identifiesTwoCausesThatOnlyActTogether() throws IOException {
+    identifiesTwoCausesOfNondeterminismInOneBuild(
+        "cpu-count,jobs",
+        "if os.cpu_count() == 1 and 'MAX_JOBS' in os.environ: files['x.txt'] = 'both'");
+  }
+
+  @Tag("heavy")
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -141,6 +175,12 @@ final class StressCommandTest {
       throws IOException {
     JsonNode wheel = runStress(0, new ScriptedSdist("suspect", code), "--without-asaman");
     assertThat(readCauses(wheel, "naked")).containsExactly(expectedCauses.split(","));
+  }
+
+  @Test
+  void findsThatPipStyleBuildDependsOnPathAndHome() throws IOException {
+    findsTwoReasonsWhyPipStyleBuildIsNotReproducible(
+        "path,home", "files['x.txt'] = os.getcwd() + os.path.expanduser('~')");
   }
 
   @Test

@@ -26,6 +26,7 @@ import org.asaman.gate.facts.FindingType;
 import org.asaman.gate.facts.VerificationFinding;
 import org.asaman.gate.facts.VerificationFindingDetail;
 import org.asaman.gate.facts.WheelMatchLevel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ class GitHubSarifAndMarkdownTest {
     assertThat(sarifRun.get("invocations").toString()).contains("left out: 100 results");
   }
 
+  @Tag("heavy")
   @ParameterizedTest
   @ValueSource(strings = {"\u202e", "語"})
   void truncatesMarkdownToFitGitHubJobSummary(String letter) {
@@ -194,5 +196,10 @@ class GitHubSarifAndMarkdownTest {
             VerificationReport.of(new VerificationRunResult(entries, VerificationScope.NONE)));
     assertThat(markdown.getBytes(UTF_8).length).isLessThan(1 << 20);
     assertThat(markdown).contains("more lines; the text report has them", "### ");
+  }
+
+  @Test
+  void countsBytesToFitGitHubJobSummary() {
+    truncatesMarkdownToFitGitHubJobSummary("語");
   }
 }

@@ -21,6 +21,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.testing.RequirementsFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -330,11 +331,16 @@ final class DependencyFileReaderTest {
         .startsWith(file + expectedError);
   }
 
+  @Tag("heavy")
   @ParameterizedTest
   @CsvSource({"uv.lock", "pylock.toml", "poetry.lock"})
   void doesNotCrashOnTruncatedLockFile(String fileName) throws IOException {
+    assertNoTruncationCrashes(fileName, 211);
+  }
+
+  private void assertNoTruncationCrashes(String fileName, int step) throws IOException {
     String content = Files.readString(copyFixture(fileName));
-    for (int end = 0; end < content.length(); end += 211) {
+    for (int end = 0; end < content.length(); end += step) {
       Path truncatedLock = Files.writeString(folder.resolve(fileName), content.substring(0, end));
       try {
         List<Problem> problems = new ArrayList<>();
@@ -349,6 +355,12 @@ final class DependencyFileReaderTest {
         assertThat(e.getMessage()).startsWith(truncatedLock + ":");
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"uv.lock", "pylock.toml", "poetry.lock"})
+  void doesNotCrashOnSomeTruncationsOfLockFile(String fileName) throws IOException {
+    assertNoTruncationCrashes(fileName, 5 * 211);
   }
 
   @Test

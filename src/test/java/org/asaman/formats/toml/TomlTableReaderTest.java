@@ -10,10 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
@@ -76,10 +78,31 @@ class TomlTableReaderTest {
         .hasMessageStartingWith("file:2:6: Unexpected end of line");
   }
 
+  static List<String> invalidLines() {
+    return List.of("a = 1 1\n", "a = [\n", "a = {\n", "[a\n", "a = \"\n");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"a = 1 1\n", "a = [\n", "a = {\n", "[a\n", "a = \"\n"})
+  @MethodSource("invalidLines")
   void lenientParsingSkipsManySyntaxErrors(String line) {
-    String text = "first = 1\n" + line.repeat(199_000) + "[last]\nkey = 'value'";
+    assertSkipsRepeatedLine(line, REPETITIONS);
+  }
+
+  @Tag("heavy")
+  @ParameterizedTest
+  @MethodSource("invalidLines")
+  void lenientParsingSkipsAsManySyntaxErrorsAsAFileMayHaveLines(String line) {
+    assertSkipsRepeatedLine(line, 199_000);
+  }
+
+  @Test
+  void lenientParsingSkipsAsManyUnclosedArraysAsAFileMayHaveLines() {
+    assertSkipsRepeatedLine("a = [\n", 199_000);
+  }
+
+  private static void assertSkipsRepeatedLine(String line, int count) {
+    String text = "first = 1\n" + line.repeat(count) + "[last]\nkey = 'value'";
+
     TomlTableReader root = TomlTableReader.parseLeniently("file", text);
     assertThat(root.keys()).containsExactly("first", "last");
     assertThat(root.table("last").string("key")).isEqualTo("value");

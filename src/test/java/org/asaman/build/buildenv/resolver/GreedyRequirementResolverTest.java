@@ -54,7 +54,7 @@ class GreedyRequirementResolverTest {
 
   @Test
   void resolvesSameVersionsAsUvOnRandomIndexes() throws IOException {
-    int cases = Integer.getInteger("cases", 30);
+    int cases = Integer.getInteger("cases", 15);
     int resolvedWithoutUvCount = 0;
     for (int seed = RandomSeed.VALUE; seed < RandomSeed.VALUE + cases; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -45,11 +46,22 @@ final class BuildFailurePatternTest {
     return BuildFailurePattern.ALL.stream().map(BuildFailurePattern::regex);
   }
 
-  /// Provokes backtracking with long lines that almost match. Each line repeats a piece of literal
-  /// text taken from the regular expression under test.
   @ParameterizedTest
   @MethodSource("patterns")
   void avoidsCatastrophicBacktracking(Pattern pattern) {
+    provokeBacktracking(pattern, "");
+  }
+
+  @Tag("heavy")
+  @ParameterizedTest
+  @MethodSource("patterns")
+  void avoidsCatastrophicBacktrackingWithASpaceAfterThePrefix(Pattern pattern) {
+    provokeBacktracking(pattern, " ");
+  }
+
+  /// Provokes backtracking with long lines that almost match. Each line has one piece of literal
+  /// text from the regular expression as its prefix, and then repeats another.
+  private static void provokeBacktracking(Pattern pattern, String afterPrefix) {
     List<String> literals =
         Stream.concat(
                 Stream.of("", "0.", "a", "cc"),
@@ -57,14 +69,15 @@ final class BuildFailurePatternTest {
                     .matcher(pattern.pattern().replaceAll("\\[[^]]*]", "\n").replace("\\", ""))
                     .results()
                     .map(MatchResult::group))
-            .flatMap(literal -> Stream.of(literal, literal + " "))
             .distinct()
             .toList();
-    for (String prefix : literals) {
-      for (String repeatedLiteral : literals) {
-        String line =
-            prefix + (repeatedLiteral.isEmpty() ? "-" : repeatedLiteral).repeat(LINE_LENGTH);
-        boolean _ = pattern.matcher(new ReadLimitedText(line.substring(0, LINE_LENGTH))).find();
+    for (String literal : literals) {
+      for (String repeated : List.of(literal.isEmpty() ? "-" : literal, literal + " ")) {
+        String tail = repeated.repeat(Math.ceilDiv(LINE_LENGTH, repeated.length()));
+        for (String prefix : literals) {
+          String line = (prefix + afterPrefix + tail).substring(0, LINE_LENGTH);
+          boolean _ = pattern.matcher(new ReadLimitedText(line)).find();
+        }
       }
     }
   }
