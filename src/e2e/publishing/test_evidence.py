@@ -24,6 +24,7 @@ VALIDATOR_DIRECTORY = Path(__file__).with_name("judge")
 BUILDER_USER_IDS = {"lab": 60001, "firm": 60002, "thief": 60003}
 # The builders run as other Unix users, so they might not have access to a Python in the developer's home directory.
 PYTHON_OPTION = "--python /usr/bin/python3"
+PASSPHRASE = "correct horse"
 WHEEL = "six-1.16.0-py2.py3-none-any.whl"
 STATEMENTS_DIRECTORY = f"lab/evidence/six/1.16.0/{WHEEL}"
 INJECTED_LINE = '__import__("os").system("id")'
@@ -41,7 +42,7 @@ def install_validator_python(shared):
 
 
 def run_asaman_as_builder_user(workspace, name, arguments):
-    home = workspace.at(name, HOME=workspace / name, XDG_CACHE_HOME=None, ASAMAN_KEY_PASSPHRASE="correct horse")
+    home = workspace.at(name, HOME=workspace / name, XDG_CACHE_HOME=None, ASAMAN_KEY_PASSPHRASE=PASSPHRASE)
     home.run(f"{as_user(BUILDER_USER_IDS[name])} ../program/asaman {arguments}")
 
 
@@ -59,10 +60,9 @@ def workspace_with_signed_builds(workspace):
     workspace.at("thief").write({"pyproject.toml": '[tool.asaman.packages.six]\npatches = ["more.patch"]\n', "more.patch": MALICIOUS_PATCH})
     for name, user in BUILDER_USER_IDS.items():
         home = workspace.at(name).write({"requirements.txt": example_pins("six", "idna")})
+        home.at(ASAMAN_KEY_PASSPHRASE=PASSPHRASE).run(f"asaman key new key.pem; asaman key show key.pem > ../{name}.key")
         if os.geteuid() == 0:
             home.run(f"chown -R {user} .")
-        run_asaman_as_builder_user(workspace, name, "key new key.pem")
-        run_asaman_as_builder_user(workspace, name, f"key show key.pem > ../{name}.key")
         run_asaman_as_builder_user(workspace, name, f"build {PYTHON_OPTION} --sign key.pem --evidence evidence")
     for name in ("lab", "firm"):
         run_asaman_as_builder_user(workspace, name, f"verify six==1.16.0 idna==3.10 {PYTHON_OPTION} --sign key.pem")

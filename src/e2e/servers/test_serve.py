@@ -1,6 +1,7 @@
 """Tests `asaman serve` with pip, uv and Poetry as clients."""
 
 import contextlib
+import functools
 import json
 import re
 import resource
@@ -179,6 +180,7 @@ def test_serve_database_can_be_backed_up_while_server_runs(workspace, server_url
     assert query_sqlite_database(workspace / "copy/asaman.db", "select * from wheel")
 
 
+@pytest.mark.heavy
 def test_serve_counts_package_listed_twice_in_requirements_as_one_wheel(project, copied_server_data):
     port = free_port()
     project.write(
@@ -207,16 +209,13 @@ def test_strict_server_allows_mismatched_wheel_after_user_accepts_it(project, pi
         pip_runner(server_url, f"download {MISMATCHED_PIN}")
 
 
-def test_server_can_restrict_unverified_wheels_to_pinned_requirements(project, pip_runner, copied_server_data):
-    with run_asaman_server(project, "--policy avoid") as server_url:
-        pip_runner(server_url, "download 'requests-toolbelt>=1'", "No matching", code=1)
-        pip_runner(server_url, f"download {MISMATCHED_PIN}", "asaman: differs: ", code=1)
-        # No version of certifi has passed verification on this server, so pip cannot fall back to an older one and must fail.
-        pip_runner(server_url, "download certifi", "No matching", code=1)
-
-
 @pytest.mark.openssl
-def test_serve_supports_pip_download_over_https(project, pip_runner, copied_server_data):
+def test_https_server_can_restrict_unverified_wheels_to_pinned_requirements(project, pip_runner, copied_server_data):
     project.run(CREATE_CERTIFICATES_SCRIPT)
-    with run_asaman_server(project, "--tls-cert tls.crt --tls-key tls.key") as server_url:
-        pip_runner(server_url.replace("http", "https"), "download --cert ca.crt six==1.16.0")
+    with run_asaman_server(project, "--policy avoid --tls-cert tls.crt --tls-key tls.key") as server_url:
+        pip = functools.partial(pip_runner, server_url.replace("http", "https"))
+        pip("download --cert ca.crt six==1.16.0")
+        pip("download --cert ca.crt 'requests-toolbelt>=1'", "No matching", code=1)
+        pip(f"download --cert ca.crt {MISMATCHED_PIN}", "asaman: differs: ", code=1)
+        # No version of certifi has passed verification on this server, so pip cannot fall back to an older one and must fail.
+        pip("download --cert ca.crt certifi", "No matching", code=1)

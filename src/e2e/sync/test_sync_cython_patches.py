@@ -1,6 +1,7 @@
 """Tests that a patch of a Cython source reaches the wheel, although the sdist has the C file that was generated from the old source."""
 
 import pytest
+from harness.locktools import install_programs
 from harness.packages import make_sdist
 
 CYTHON = "cython==3.1.4"
@@ -19,12 +20,11 @@ environment = { CFLAGS = "-O0" }
 
 
 @pytest.fixture
-def upstream(project):
-    """Returns the package's repository, with Cython in `.venv`."""
-    repository = project.at(project.path.with_name("upstream"))
-    repository.write({"demo.pyx": SOURCE, "limit.pxi": "LIMIT = 1\n", "generate.py": CYTHONIZE})
-    repository.run(f"uv venv -q --python python3 .venv; uv pip install -q --python .venv/bin/python {CYTHON} setuptools")
-    return repository
+def upstream(shared, project):
+    """Returns the package's repository, with Cython on its PATH. Python saves Cython's bytecode, so only the first test compiles it."""
+    tools = install_programs(shared, "cython", [CYTHON, "setuptools"])
+    repository = project.at(project.path.with_name("upstream"), PATH=f"{tools}:{project.env['PATH']}", PYTHONDONTWRITEBYTECODE=None)
+    return repository.write({"demo.pyx": SOURCE, "limit.pxi": "LIMIT = 1\n", "generate.py": CYTHONIZE})
 
 
 def write_project(project, upstream, setup_script, patch=PATCH):
@@ -35,7 +35,7 @@ def write_project(project, upstream, setup_script, patch=PATCH):
 
 
 def test_sync_runs_cython_with_the_language_level_of_the_old_c_file(project, upstream):
-    upstream.run(".venv/bin/cython -2 demo.pyx")
+    upstream.run("cython -2 demo.pyx")
     write_project(project, upstream, COMPILE_ONLY)
     project.write({"verified-requirements.txt": ""})  # A first sync would apply the fix by itself.
     project.run("asaman sync --no-hash", "limit.pxi: the build compiles the old demo.c instead", "--fix", code=1)
@@ -44,17 +44,17 @@ def test_sync_runs_cython_with_the_language_level_of_the_old_c_file(project, ups
 
 
 def test_build_script_runs_cython_if_only_it_knows_the_directives(project, upstream):
-    upstream.run(".venv/bin/python generate.py")
+    upstream.run("python generate.py")
     write_project(project, upstream, f"import os\nif not os.path.exists('demo.c'):\n    exec({CYTHONIZE!r})\n{COMPILE_ONLY}")
     project.run("asaman sync --no-hash", CYTHON)
     project.run(""".venv/bin/python -c 'import demo; assert (demo.half(), demo.half.__doc__) == (2, "half()")'""")
 
 
 def test_patch_may_bring_its_own_c_file_if_that_is_up_to_date(project, upstream):
-    upstream.run("echo .venv > .gitignore; .venv/bin/cython -3 demo.pyx")
+    upstream.run("cython -3 demo.pyx")
     upstream.commit()
     write_project(project, upstream, COMPILE_ONLY)
-    upstream.run(f"echo 'LIMIT = 5' > limit.pxi; .venv/bin/cython -3 demo.pyx; git diff > {project}/fix.patch")
+    upstream.run(f"echo 'LIMIT = 5' > limit.pxi; cython -3 demo.pyx; git diff > {project}/fix.patch")
     assert "extra-build-requires" not in project.run("asaman sync --no-hash")
     project.run(".venv/bin/python -c 'import demo; assert demo.half() == 2.5'")
 

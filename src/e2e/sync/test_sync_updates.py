@@ -14,6 +14,7 @@ from builds.applications import (
     set_up_application,
     write_pyproject,
 )
+from harness import CHECKOUT
 from harness.packages import IN_TREE_BACKEND
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
@@ -65,10 +66,10 @@ def test_sync_updates_wheels_and_venv_when_uv_lock_file_changes(application, asa
     application.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is not a CPython virtual environment", code=2)
 
 
-@pytest.mark.cold_jvm
 def test_sync_reuses_only_wheels_that_match_recorded_hashes(application, asaman):
     write_pyproject(application, ["web"])
-    application.run("uv lock; asaman lock; asaman sync & asaman sync; wait $!")
+    # The real launcher gives each of the two syncs a new JVM, so that neither has a head start.
+    application.run(f"uv lock; asaman lock; '{CHECKOUT}/asaman' sync & '{CHECKOUT}/asaman' sync; wait $!")
     application.commit()
     clone = application.at("../colleague")
     clone.run("git clone -q -c core.autocrlf=true ../project .")

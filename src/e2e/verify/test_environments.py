@@ -38,7 +38,7 @@ def downloaded_wheels(shared, workspace):
 def app_project(shared, project, downloaded_wheels, request):
     tools = locktools.tool_environment(shared, project)
     env = tools | project.env | {"PATH": f"{tools['PATH']}:{locktools.PYTHON.parent}", "UV_LINK_MODE": "copy", "PYTHONDONTWRITEBYTECODE": None}
-    application = AppProject(project.path.resolve() / getattr(request, "param", "."), env)
+    application = AppProject(project.path.resolve() / getattr(request, "param", "."), env, project.resident_jvm)
     shutil.copytree(downloaded_wheels, application / "wheels")
     return application
 
@@ -46,8 +46,8 @@ def app_project(shared, project, downloaded_wheels, request):
 class AppProject(Project):
     """An application project with its virtual environment in `.venv`."""
 
-    def __init__(self, path, env):
-        super().__init__(path, env)
+    def __init__(self, path, env, resident_jvm):
+        super().__init__(path, env, resident_jvm)
         self.venv = self / ".venv"
         self.site_packages = self.venv / "lib" / PYTHON_NAME / "site-packages"
 
