@@ -6,7 +6,8 @@ import re
 
 import pytest
 from harness import CHECKOUT, seed
-from harness.packages import read_archive, sha256
+from harness.cross_projects import format_requirements
+from harness.packages import make_sdist, read_archive, sha256, tiny
 from harness.project import wrapped_text
 from manual.test_pages import find_output_mismatches, parse_documented_commands
 from publishing.test_evidence import install_validator_python
@@ -14,6 +15,18 @@ from publishing.test_evidence import install_validator_python
 pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
 SYNC = "sync --no-install"
 BUILD_LOCK, VERIFIED_REQUIREMENTS = "requirements.build.toml", "verified-requirements.txt"
+LINKED_FILES = {
+    "pyproject.toml": '[build-system]\nrequires = ["setuptools==80.9.0"]\n[project]\nname = "linked"\nversion = "1.0"\n',
+    "setup.py": 'from setuptools import Extension, setup\nsetup(ext_modules=[Extension("linked", ["linked.c"], libraries=["crypto"])])\n',
+    "linked.c": """#include <Python.h>
+#include <openssl/crypto.h>
+static PyModuleDef module = {PyModuleDef_HEAD_INIT, "linked"};
+PyMODINIT_FUNC PyInit_linked(void) { return OpenSSL_version_num() ? PyModule_Create(&module) : NULL; }
+""",
+}
+for_small_and_documented_project = pytest.mark.parametrize(
+    "upgraded_project_clone", ["small", pytest.param("documented", marks=pytest.mark.heavy)], indirect=True
+)
 
 
 def run_guide_section(section, folder, name, setup="true"):
@@ -67,7 +80,7 @@ def test_upgrade_replaces_locked_rust_crate_with_newer_version(project):
 
 
 @pytest.fixture(scope="module")
-def project_after_openssl_upgrade(workspace):
+def documented_project(workspace):
     """Returns the example project of docs/guides/patch.md, with the git tags `old` and `new` before and after its OpenSSL upgrade.
 
     The wheels' .build.json files, which git normally ignores, are committed so that tests can tamper with them in a clone.
@@ -77,9 +90,22 @@ def project_after_openssl_upgrade(workspace):
     return project
 
 
+@pytest.fixture(scope="module")
+def small_project(workspace):
+    """Returns a project like `documented_project`, in which one small C file stands in for psycopg2."""
+    sdists = make_sdist("linked", "1.0", LINKED_FILES) | tiny("plain")
+    settings = '[packages.linked]\nlibraries = ["openssl>=3"]\n'
+    project = workspace.at("small").write(sdists | {"requirements.txt": format_requirements(sdists), "asaman.toml": settings})
+    project.run(f"asaman {SYNC} --python 3.14 --exclude-newer 2026-06-01; rm -f wheels/.gitignore")
+    project.commit("old")
+    project.run(f"asaman {SYNC} --upgrade openssl", "openssl 3.6.2 -> ", "1 built, 1 kept")
+    project.commit("new")
+    return project
+
+
 @pytest.fixture
-def upgraded_project_clone(project_after_openssl_upgrade, project):
-    project.run(f"git clone -q {project_after_openssl_upgrade} .")
+def upgraded_project_clone(project, request):
+    project.run(["git", "clone", "-q", request.getfixturevalue(f"{getattr(request, 'param', 'documented')}_project"), "."])
     return project
 
 
@@ -101,22 +127,23 @@ def test_upgrading_c_library_rebuilds_only_wheel_that_contains_that_library(upgr
     upgraded_project_clone.run("git add -A; git diff --exit-code new -- '*.toml' '*.txt' '*.whl'")
 
 
+@for_small_and_documented_project
 def test_affected_command_finds_openssl_despite_tampered_build_json_or_missing_wheel(upgraded_project_clone, asaman):
     upgraded_project_clone.run("sed -i s/openssl/other/g wheels/*.json")
-    assert "markupsafe" not in asaman("affected openssl", "built with the bundled library openssl 3", code=1)
+    assert not re.search("markupsafe|plain", asaman("affected openssl", "built with the bundled library openssl 3", code=1))
     asaman("affected 'openssl<3'", "none of 2 wheels")
     upgraded_project_clone.run("rm -r wheels")
-    asaman("affected openssl", re.compile("psycopg2-.* may bundle openssl 3"), code=1)
+    asaman("affected openssl", re.compile("(psycopg2|linked)-.* may bundle openssl 3"), code=1)
     asaman("affected 'openssl<3'", "their build dependencies are unknown", "asaman sync --locked", code=1)
 
 
+@pytest.mark.parametrize("upgraded_project_clone", ["small"], indirect=True)
 def test_verify_rejects_locked_library_version_that_violates_libraries_setting(upgraded_project_clone, asaman):
-    upgraded_project_clone.write({"asaman.toml": upgraded_project_clone.read("asaman.toml") + '[packages.psycopg2]\nlibraries = ["libpq>=17"]\n'})
-    asaman(SYNC)
-    upgraded_project_clone.run(f"sed -i 's/libpq>=17/libpq>=99/' asaman.toml {BUILD_LOCK} wheels/*.json")
-    asaman("verify wheels", wrapped_text("requires libpq>=99, which no locked package satisfies"), code=(1, 2))
+    upgraded_project_clone.run(f"sed -i 's/openssl>=3/openssl>=99/' asaman.toml {BUILD_LOCK} wheels/*.json")
+    asaman("verify wheels", wrapped_text("requires openssl>=99, which no locked package satisfies"), code=(1, 2))
 
 
+@for_small_and_documented_project
 def test_verify_rejects_mix_of_files_from_before_and_after_library_upgrade(upgraded_project_clone, pytestconfig):
     """Reverts random parts of an OpenSSL upgrade. `verify wheels` must fail unless the lock and the wheels are all old or all new.
 
