@@ -12,7 +12,7 @@ import tarfile
 import pytest
 from harness.crates import Registry
 from harness.packages import file_hashes, read_archive
-from harness.project import offline_command
+from harness.project import offline_command, wrapped_text
 from released.releases import (
     ASSERT_CLEAN_TREE,
     EARLIER_VERSIONS_DIR,
@@ -121,6 +121,11 @@ def test_sbom_and_vex_documents_match_those_of_earlier_asaman_version(project, a
 def test_offline_bundle_from_earlier_asaman_version_works_without_network(project, stored_project_dir):
     restore_offline_bundle(project, stored_project_dir)
     count = len(EXPECTED_MODULES[stored_project_dir.name])
-    project.run(offline_command("verify wheels"), f"{count} of {count} wheels match")
+    output = project.run(offline_command("verify wheels"), f"{count} of {count} wheels match")
     project.run("rm -r wheels; " + offline_command("sync --locked --no-install"))
     assert_wheels_match_earlier_asaman(project, stored_project_dir)
+
+    if stored_project_dir.name == "older-python":
+        assert wrapped_text("that conda-forge has the locked packages").search(output)
+        project.run("sed -i s,linux-64/bzip2-,linux-64/bzip3-, requirements.build.toml")
+        project.run(offline_command("verify wheels"), wrapped_text("is not this package of conda-forge"), code=2)

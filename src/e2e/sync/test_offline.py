@@ -81,9 +81,11 @@ def test_offline_bundle_includes_sources_that_come_from_git_or_direct_urls(proje
         assert_wheels_can_be_rebuilt_offline(project, "2 of 2 wheels match", "its locked version, which selects its patches: cloned 1.0")
 
 
+@pytest.mark.heavy
 @pytest.mark.x86_64
 @pytest.mark.conda
 def test_offline_bundle_can_rebuild_wheels_for_several_python_versions(project, asaman):
+    """In CI, test_released_patched.py bundles conda's packages for two Pythons, and tampers with their pins."""
     files = tiny("old") | tiny("shared")
     settings = 'no-hash = true\n[packages.old]\nbuild-python = "3.11"\n'
     project.write(files | {"requirements.txt": "".join(f"./{name}\n" for name in files), "asaman.toml": settings})
