@@ -90,6 +90,7 @@ def test_script_that_relies_on_the_order_of_its_compilers_gets_that_order(projec
     site.run(["python3", "-c", code], f"[1, 2, 7, 9, 15] {names}")
 
 
+@pytest.mark.heavy
 def test_extensions_that_share_a_source_keep_their_own_macros(project):
     extensions = "[Extension(name, [name + '.c', 'shared.c'], define_macros=[('NUMBER', str(len(name)))]) for name in ('a', 'bb', 'ccc')]"
     sources = {f"{name}.c": MODULE.replace("NAME", name) for name in ("a", "bb", "ccc")} | {"shared.c": "int value(void) { return NUMBER; }"}
@@ -121,7 +122,7 @@ setuptools.setup(name="demo", version="1.0", packages=[])
 
 
 @pytest.mark.conda
-@pytest.mark.parametrize("kind", CYTHON_SCRIPTS)
+@pytest.mark.parametrize("kind", ["cythonize", pytest.param("build_ext", marks=pytest.mark.heavy)])
 def test_each_cython_module_gets_a_fresh_process_with_the_options_of_the_script(project, kind):
     script = (
         "import os, Cython.Compiler.Options\nfrom setuptools import Extension, setup\nos.environ['CFLAGS'] = '-O0'\n"

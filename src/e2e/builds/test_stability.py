@@ -1,8 +1,9 @@
 """Tests that wheels are byte-identical regardless of user, directory, sandbox, umask, locale and parallelism.
 
-The tests build six packages by default, and all of examples/requirements.txt with `./check --long`. Each build starts with an empty cache.
+CI builds three packages, the heavy tests six, and `./check --long` all of examples/requirements.txt. Each build starts with an empty cache.
 """
 
+import functools
 import os
 
 import pytest
@@ -15,17 +16,20 @@ pytestmark = pytest.mark.root
 # Each value is a command prefix that runs a build as one kind of user. The key "alone" simulates a rootless container:
 # the build runs as root in a user namespace that maps no other user.
 USER_COMMAND_PREFIXES = {"root": "", "nobody": as_user(), "alone": f"{as_user()} unshare --user --map-root-user"}
+# These three have the backends setuptools and flit, and markupsafe has a C extension.
+FEW_PACKAGES = ("six", "idna", "markupsafe")
+MORE_PACKAGES = (*FEW_PACKAGES, "zipp", "iniconfig", "backoff")
 
 
 @pytest.fixture(scope="module")
 def wheel_builder(workspace, pytestconfig):
-    """Returns a function that builds a fixed list of packages with a given user, sandbox, umask and so on, and returns the wheels' hashes."""
-    default_pins = example_pins("six", "zipp", "idna", "iniconfig", "backoff", "markupsafe")
+    """Returns a function that builds packages with a given user, sandbox, umask and so on, and returns the wheels' hashes."""
     # Run asaman from a copy of its repository, because the unprivileged users in these tests may be unable to read the original.
     checkout_copy = copy_checkout(workspace.at("program"), built=True)
-    checkout_copy.write({"requirements.txt": (CHECKOUT / "examples/requirements.txt").read_text() if pytestconfig.option.long else default_pins})
+    all_pins = (CHECKOUT / "examples/requirements.txt").read_text()
 
-    def build_and_hash_wheels(parent, user, sandbox, umask, jobs, variables):
+    def build_and_hash_wheels(parent, packages, user, sandbox, umask, jobs, variables):
+        checkout_copy.write({"requirements.txt": all_pins if pytestconfig.option.long else example_pins(*packages)})
         folder = parent.at(f"{user}, {sandbox}, -j{jobs}", XDG_CACHE_HOME=None)
         folder.env["HOME"] = folder.at("home")
         if user != "root":
@@ -41,22 +45,25 @@ def wheel_builder(workspace, pytestconfig):
 
 
 @pytest.fixture(scope="module")
-def baseline_wheel_hashes(workspace, wheel_builder):
-    return wheel_builder(workspace, "root", "bwrap", "022", 1, "TZ=UTC LANG=C.UTF-8")
+def baseline_builder(workspace, wheel_builder):
+    """Returns a function that gives the hashes of these packages' wheels when root builds them."""
+    return functools.cache(
+        lambda packages: wheel_builder(workspace.at("+".join(packages)), packages, "root", "bwrap", "022", 1, "TZ=UTC LANG=C.UTF-8")
+    )
 
 
 @pytest.mark.parametrize(
-    "user, sandbox, umask, jobs, variables",
+    "packages, user, sandbox, umask, jobs, variables",
     [
         # CI runs only this first case, so it differs from the baseline build in every parameter.
-        ("nobody", "unshare", "077", 4, "TZ=Pacific/Auckland LANG=de_DE.UTF-8"),
-        pytest.param("root", "unshare", "077", 4, "TZ=Asia/Kathmandu LANG=tr_TR.UTF-8", marks=pytest.mark.heavy),
-        pytest.param("nobody", "bwrap", "077", 1, "TZ=Pacific/Honolulu LC_ALL=C", marks=pytest.mark.heavy),
-        pytest.param("alone", "bwrap", "022", 2, "TZ=UTC", marks=pytest.mark.heavy),
-        pytest.param("alone", "unshare", "022", 2, "TZ=UTC", marks=pytest.mark.heavy),
+        (FEW_PACKAGES, "nobody", "unshare", "077", 4, "TZ=Pacific/Auckland LANG=de_DE.UTF-8"),
+        pytest.param(MORE_PACKAGES, "root", "unshare", "077", 4, "TZ=Asia/Kathmandu LANG=tr_TR.UTF-8", marks=pytest.mark.heavy),
+        pytest.param(MORE_PACKAGES, "nobody", "bwrap", "077", 1, "TZ=Pacific/Honolulu LC_ALL=C", marks=pytest.mark.heavy),
+        pytest.param(MORE_PACKAGES, "alone", "bwrap", "022", 2, "TZ=UTC", marks=pytest.mark.heavy),
+        pytest.param(MORE_PACKAGES, "alone", "unshare", "022", 2, "TZ=UTC", marks=pytest.mark.heavy),
     ],
 )
 def test_wheels_are_identical_across_users_sandboxes_and_directories(
-    project, wheel_builder, baseline_wheel_hashes, user, sandbox, umask, jobs, variables
+    project, wheel_builder, baseline_builder, packages, user, sandbox, umask, jobs, variables
 ):
-    assert wheel_builder(project, user, sandbox, umask, jobs, variables) == baseline_wheel_hashes
+    assert wheel_builder(project, packages, user, sandbox, umask, jobs, variables) == baseline_builder(packages)

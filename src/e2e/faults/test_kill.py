@@ -28,7 +28,9 @@ SIGNALS = ("SIGKILL", "SIGINT", "SIGTERM")
 
 def pytest_generate_tests(metafunc):
     if "signal_name" in metafunc.fixturenames:
-        metafunc.parametrize("signal_name", [SIGNALS[number % 3] for number in range(200 if metafunc.config.option.long else 3)])
+        names = [SIGNALS[number % 3] for number in range(200 if metafunc.config.option.long else 3)]
+        # The JVM handles SIGTERM as it handles SIGINT.
+        metafunc.parametrize("signal_name", [pytest.param(name, marks=[pytest.mark.heavy] * (name == "SIGTERM")) for name in names])
 
 
 def start_asaman_in_background(directory, command):

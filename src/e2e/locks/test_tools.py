@@ -8,19 +8,21 @@ from harness import CHECKOUT, locktools, seed
 from locks import generated_projects as generated
 from locks import package_managers as managers
 
-# The number of projects for each kind of lock: in CI, and with --long.
+# The number of projects for each kind of lock: in CI, in the heavy tests, and with --long.
 COUNTS = {
-    managers.Uv: (10, 220),
-    managers.UvExport: (3, 40),
-    managers.Poetry: (2, 60),
-    managers.Pdm: (1, 40),
-    managers.PdmWithLockInputs: (1, 20),
-    managers.PdmWithoutMarkers: (1, 15),
-    managers.PdmPylock: (1, 15),
-    managers.Pipenv: (1, 40),
-    managers.PipenvPipfile: (1, 15),
-    managers.Pip: (1, 35),
+    managers.Uv: (5, 10, 220),
+    managers.UvExport: (1, 3, 40),
+    managers.Poetry: (1, 2, 60),
+    managers.Pdm: (1, 2, 40),
+    managers.PdmWithLockInputs: (0, 1, 20),
+    managers.PdmWithoutMarkers: (1, 2, 15),
+    managers.PdmPylock: (1, 2, 15),
+    managers.Pipenv: (1, 2, 40),
+    managers.PipenvPipfile: (1, 2, 15),
+    managers.Pip: (1, 2, 35),
 }
+CASES = [pytest.param(kind, count, id=f"{kind.__name__}-short") for kind, (count, _, _) in COUNTS.items() if count]
+CASES += [pytest.param(kind, count, id=kind.__name__, marks=pytest.mark.heavy) for kind, (_, count, _) in COUNTS.items()]
 EDITS_PER_PROJECT = 3
 # After these edits the tool calls its lock outdated, and asaman must not. The manual lists all exceptions, with these words.
 EXCEPTIONS = {
@@ -99,9 +101,11 @@ def list_differences(folder, manager, app, generator, selection, expected):
             yield f"after {edit.__name__}, the lock is {'current' if is_current else 'outdated'}, but asaman says:\n{output[-600:]}"
 
 
-@pytest.mark.parametrize("kind", COUNTS, ids=lambda kind: kind.__name__)
-def test_asaman_agrees_with_the_tool_that_wrote_the_lock(shared, project, index, request, kind):
-    count, manager = COUNTS[kind][request.config.option.long], kind(index.url)
+@pytest.mark.parametrize(("kind", "count"), CASES)
+def test_asaman_agrees_with_the_tool_that_wrote_the_lock(shared, project, index, request, kind, count):
+    if request.config.option.long and request.node.get_closest_marker("heavy"):
+        count = COUNTS[kind][-1]
+    manager = kind(index.url)
     generated.publish_packages(index, generated.create_generator(seed()))
     project.env = locktools.tool_environment(shared, project) | {"PIPENV_VENV_IN_PROJECT": "1"}
     differences, locked, number = [], 0, 0

@@ -150,9 +150,12 @@ def github(shared, project):
 
 
 @pytest.mark.usefixtures("github")
-@pytest.mark.parametrize(
-    "pages", [["README.md"], SYNC_GUIDES[:2], [REVIEW_GUIDE], PUBLISHED_WHEEL_GUIDES], ids=["readme", "own", "review", "published"]
-)
+@pytest.mark.parametrize("pages", [
+    pytest.param(["README.md"], id="readme"),
+    pytest.param(SYNC_GUIDES[:2], id="own", marks=pytest.mark.heavy),
+    pytest.param([REVIEW_GUIDE], id="review"),
+    pytest.param(PUBLISHED_WHEEL_GUIDES, id="published", marks=pytest.mark.heavy),
+])
 def test_documented_commands_print_documented_output(shared, workspace, project, subtests, pages):
     run_and_check_documented_commands(
         pages, project.at(PATH=f"{shared.install_python('3.15')}:{project.env['PATH']}"), workspace.at("home"), subtests

@@ -4,7 +4,6 @@ import pytest
 from harness.packages import example_pins, file_hashes, make_sdist
 
 pytestmark = [pytest.mark.conda, pytest.mark.micromamba, pytest.mark.x86_64]
-HEAVY_PYTHONS = [pytest.param(version, marks=pytest.mark.heavy) for version in ("3.10", "3.14t", "3.15")]
 CHECK_MARKUPSAFE_SCRIPT = 'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'
 STABLE_ABI_SETUP_PY = """from setuptools import Extension, setup
 module = Extension("stable", ["stable.c"], py_limited_api=True)
@@ -34,7 +33,8 @@ def write_stable_abi_project(project, needs_newer):
     project.write(make_sdist("stable", "1.0", files) | {"requirements.txt": "./stable-1.0.tar.gz\n"})
 
 
-@pytest.mark.parametrize("version", ["3.14", *HEAVY_PYTHONS])
+@pytest.mark.heavy
+@pytest.mark.parametrize("version", ["3.10", "3.14", "3.14t", "3.15"])
 def test_sync_installs_working_c_extension_on_each_python_version(shared, project, asaman, version):
     add_pythons_to_path(shared, project, version)
     project.write({"requirements.txt": example_pins("markupsafe"), ".python-version": version})
