@@ -11,7 +11,6 @@ import re
 import shutil
 import sqlite3
 import tarfile
-import tempfile
 
 import pytest
 from harness import CHECKOUT
@@ -150,28 +149,7 @@ def test_signing_key_and_signed_results_of_earlier_asaman_version_are_accepted(p
     project_with_shared_cache.run("asaman verify tiny==1.0 --sign sample-key.pem")
 
 
-def describe_database_format(release):
-    """Returns the schema of a release's database, and the rules' version and the fields of the result in it."""
-    with tarfile.open(release / "data.tar.gz") as archive, tempfile.TemporaryDirectory() as folder:
-        archive.extractall(folder)
-        with contextlib.closing(sqlite3.connect(f"{folder}/data/asaman.db")) as database:
-            database.row_factory = sqlite3.Row
-            wheel = dict(database.execute("select * from wheel").fetchone())
-            schema = tuple(row["sql"] for row in database.execute("select sql from sqlite_master order by name"))
-    return schema, wheel.get("rules"), frozenset(list_json_fields(json.loads(wheel["report"])))
-
-
-def list_stored_databases():
-    """Returns a test case for each release's database. CI opens one database of each format, and the others are heavy."""
-    formats = {file.parent: describe_database_format(file.parent) for file in sorted(EARLIER_VERSIONS_DIR.glob("*/data.tar.gz"))}
-    in_ci = {format: release for release, format in formats.items()}.values()
-    return [
-        pytest.param([release], ["data.tar.gz", "sample-token.txt"], id=release.name, marks=[] if release in in_ci else pytest.mark.heavy)
-        for release in formats
-    ]
-
-
-@pytest.mark.parametrize(("releases", "stored_patterns"), list_stored_databases())
+@with_files_from_earlier_asaman("data.tar.gz", "sample-token.txt")
 def test_server_opens_database_of_earlier_asaman_version_and_keeps_its_http_api(project_with_shared_cache):
     project = project_with_shared_cache
     project.run("tar --no-same-owner -xf data.tar.gz")

@@ -26,21 +26,26 @@ class PackageManagerEncapsulationTest {
   private static final Map<String, List<String>> EXEMPT_CLASSES_BY_REASON =
       Map.of(
           "registers the adapters",
-              List.of("PackageManager", "PackageManagerSettings", "EnvironmentAdapter"),
+          List.of("PackageManager", "PackageManagerSettings", "EnvironmentAdapter"),
           "means the build backend",
-              List.of(
-                  "BuildEnvironmentVariables",
-                  "AllowGeneratedSetupPyRule",
-                  "BuildBackendNameAndVersion",
-                  "PackagingTools",
-                  "NativeDependencyScanner",
-                  "FirstPartyProjectDetector",
-                  "AllowRewrittenTomlManifestRule",
-                  "StaticallyAnalyzedProject",
-                  "AllowUnusedSdistFileRule"),
-          "parses Poetry's constraint syntax", List.of("OldLockDependencyWalker"),
-          "recognizes the header of an exported requirements file", List.of("RequirementsReader"),
-          "has examples in its help", List.of("ServeCommand"));
+          List.of(
+              "BuildEnvironmentVariables",
+              "AllowGeneratedSetupPyRule",
+              "BuildBackendNameAndVersion",
+              "PackagingTools",
+              "NativeDependencyScanner",
+              "FirstPartyProjectDetector",
+              "AllowRewrittenTomlManifestRule",
+              "StaticallyAnalyzedProject",
+              "AllowUnusedSdistFileRule"),
+          "parses Poetry's constraint syntax",
+          List.of("OldLockDependencyWalker"),
+          "recognizes the header of an exported requirements file",
+          List.of("RequirementsReader"),
+          "knows the endings of lock files",
+          List.of("FileAccessTracker"),
+          "has examples in its help",
+          List.of("ServeCommand"));
 
   @Test
   void mentionsPoetryPdmAndPipenvOnlyInAdapterClasses() throws IOException {

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.asaman.testing.CliTestRunner;
 import org.asaman.testing.LockFileField;
 import org.asaman.testing.RandomSeed;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +53,7 @@ final class VerifyWheelsPropertyTest {
   private final Random random = new Random(seed);
 
   @ParameterizedTest
-  @CsvSource({"true, false", "false, true"})
+  @CsvSource({"true, false", "false, false", "false, true"})
   void failsWheneverPipWouldInstallTamperedFiles(boolean areWheelsInGit, boolean autoBuildTag)
       throws Exception {
     try (SyncedProjectFixture fixture = new SyncedProjectFixture(tempDir, autoBuildTag)) {
@@ -88,13 +87,6 @@ final class VerifyWheelsPropertyTest {
       }
       assertThat(observedOutcomes).containsExactlyInAnyOrder(true, false);
     }
-  }
-
-  @Tag("heavy")
-  @Test
-  void failsWheneverPipWouldInstallTamperedFilesFromWheelhouseWithoutBuildTags() throws Exception {
-    failsWheneverPipWouldInstallTamperedFiles(
-        /* areWheelsInGit= */ false, /* autoBuildTag= */ false);
   }
 
   /// Generated files that were made with another patch must not pass for the reviewed one, online

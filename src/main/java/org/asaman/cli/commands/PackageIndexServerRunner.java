@@ -53,6 +53,7 @@ import org.asaman.host.event.ProgressEvent;
 import org.asaman.host.event.ProgressListener;
 import org.asaman.host.files.SettingsFiles;
 import org.asaman.host.index.DistributionFile;
+import org.asaman.host.index.SharedIndexPages;
 import org.asaman.host.pins.WheelRepairSettings;
 import org.asaman.host.python.PythonInterpreter;
 import org.asaman.rebuild.service.VerifyOptions;
@@ -97,6 +98,7 @@ final class PackageIndexServerRunner implements BuildAndVerifyJobExecutor {
       WheelBuildService service,
       ProgressDisplay progress)
       throws InterruptedException {
+    SharedIndexPages.turnOff();
     this.options = options;
     this.commonOptions = options.commonOptions;
     commonOptions.localServerPort = OptionalInt.of(options.port);

@@ -1,6 +1,7 @@
 package org.asaman.formats.snapshot;
 
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -38,7 +39,8 @@ public record UnixFileStat(int mode, long inode, long size, long mtime, long cti
   }
 
   private static UnixFileStat read(Path path, LinkOption... options) throws IOException {
-    if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+    if (!path.getFileSystem().equals(FileSystems.getDefault())
+        || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       BasicFileAttributes basicAttributes =
           Files.readAttributes(path, BasicFileAttributes.class, options);
       int mode =

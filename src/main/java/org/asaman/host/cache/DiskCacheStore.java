@@ -17,8 +17,10 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -57,6 +59,10 @@ public final class DiskCacheStore implements AutoCloseable {
   private final CacheUsageTracker usageTracker;
   private final FailedBuildCache failedBuilds;
   private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
+
+  /// The state that each blob had when this run hashed it.
+  private final Map<Digest, UnixFileStat> verified = new ConcurrentHashMap<>();
+
   private volatile boolean offline;
 
   private DiskCacheStore(ValidatedCacheDirectory directory, PerRunTempDirectory tempDirectory) {
@@ -193,6 +199,7 @@ public final class DiskCacheStore implements AutoCloseable {
     FilePermissions.makeReadOnly(tempFile, /* executable= */ false);
     try {
       move(tempFile, entryPath("cas", digest));
+      markVerified(digest);
     } catch (FileSystemException e) {
       // On Windows the move fails if another thread or process stored the blob first and has it
       // open.
@@ -245,6 +252,8 @@ public final class DiskCacheStore implements AutoCloseable {
   /// The file is a hard link into the cache where possible, so it must never be modified.
   public void materialize(Digest digest, Path target, boolean executable) throws IOException {
     linkOrCopy(verifiedPath(digest), target, executable);
+    // A new link changes the ctime.
+    markVerified(digest);
   }
 
   /// Creates a read-only, non-executable file at `target` with the content of a cached blob.
@@ -279,14 +288,17 @@ public final class DiskCacheStore implements AutoCloseable {
     }
   }
 
-  /// Verifies a blob's hash and returns the path of its read-only file.
+  /// Verifies a blob's hash and returns the path of its read-only file. A run hashes a blob again
+  /// only if its ctime has changed.
   ///
   /// If the blob is corrupt, deletes it and throws, so that the next run recreates it.
   public Path verifiedPath(Digest digest) {
     Path path = entryPath("cas", digest);
     try {
       long _ = usageTracker.markUsed(path);
-      if (Digest.ofFile(path).hash().equals(digest.hash())) {
+      UnixFileStat stat = UnixFileStat.of(path);
+      if (stat.equals(verified.get(digest)) || Digest.ofFile(path).hash().equals(digest.hash())) {
+        verified.put(digest, stat);
         return path;
       }
       Files.deleteIfExists(path);
@@ -294,6 +306,10 @@ public final class DiskCacheStore implements AutoCloseable {
       throw ioError(e);
     }
     throw corruptionError(path);
+  }
+
+  private void markVerified(Digest digest) throws IOException {
+    verified.put(digest, UnixFileStat.of(entryPath("cas", digest)));
   }
 
   /// Returns the path of a blob without reading it. Use it only right after storing the blob.
@@ -475,6 +491,7 @@ public final class DiskCacheStore implements AutoCloseable {
   /// must therefore call this method, or it could never free space. Entries that another open
   /// instance uses stay protected.
   public void releaseUsedEntries() {
+    verified.clear();
     // If this fails, the entries just stay in the cache for longer, so ignore errors.
     ExceptionTranslator.runQuietly(tempDirectory::resetStartTime);
   }

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -17,6 +18,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.host.cache.DiskCacheStore;
 
 /// Hashes files with several algorithms in one pass, and verifies them against expected hashes.
 public final class FileHasher {
@@ -60,6 +62,24 @@ public final class FileHasher {
   public static void verify(String displayName, Path file, List<Hash> expected) {
     requireAnyMatch(
         displayName, expected, hashFile(file, expected.stream().map(Hash::algorithm).toList()));
+  }
+
+  /// Like [#verify(String, Path, List)], for a blob, whose SHA-256 is known.
+  public static void verify(
+      String displayName, DiskCacheStore store, Digest blob, List<Hash> expected) {
+    requireAnyMatch(
+        displayName,
+        expected,
+        hashBlob(store, blob, expected.stream().map(Hash::algorithm).toList()));
+  }
+
+  /// Like [#hashFile], for a blob, whose SHA-256 is known.
+  public static List<Hash> hashBlob(
+      DiskCacheStore store, Digest blob, Collection<String> algorithms) {
+    Path file = store.verifiedPath(blob);
+    return Set.of("sha256").containsAll(algorithms)
+        ? List.of(Hash.sha256(blob.hash()))
+        : hashFile(file, algorithms);
   }
 
   static void requireAnyMatch(String displayName, List<Hash> expected, List<Hash> actual) {

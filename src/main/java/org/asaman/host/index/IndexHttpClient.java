@@ -212,7 +212,10 @@ public final class IndexHttpClient {
               Hint.of(
                   "or, if you trust the network, pass `--trusted-host " + url.getHost() + "`")));
     }
-    return requestPage(url, reader, forbiddenIsMissing);
+    return Urls.isFile(url)
+        ? requestPage(url, reader, forbiddenIsMissing)
+        : SharedIndexPages.get(
+            url, reader.versionFilter(), () -> requestPage(url, reader, forbiddenIsMissing));
   }
 
   /// Fetches a page of download links, even over plain HTTP. The page may have been tampered with,

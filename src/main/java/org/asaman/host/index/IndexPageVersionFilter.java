@@ -35,6 +35,12 @@ record IndexPageVersionFilter(Set<String> releaseNumbers) {
             .collect(Collectors.toSet()));
   }
 
+  /// Whether this filter keeps every file that `other` keeps.
+  boolean includes(IndexPageVersionFilter other) {
+    return releaseNumbers.isEmpty()
+        || (!other.releaseNumbers.isEmpty() && releaseNumbers.containsAll(other.releaseNumbers));
+  }
+
   /// Returns true if a file on an index page can be skipped because its version is not needed. A
   /// file is skipped only if its listed name equals the file name in its URL.
   boolean skips(String filename, String url) {

@@ -93,8 +93,7 @@ record GitDependencyArchiver(
     Digest archive = archivedCommit.archive();
     request
         .lockedSdist()
-        .ifPresent(
-            file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
+        .ifPresent(file -> FileHasher.verify(file.filename(), store, archive, file.hashes()));
     return readArchive(Kind.COMMIT, archivedCommit);
   }
 
