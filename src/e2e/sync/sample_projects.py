@@ -25,13 +25,13 @@ print("\\nINSTALLED", json.dumps([sys.prefix, {f"{name}-{found[name]}": find_ori
 """
 
 
-def make_fake_wheel_and_sdist(name, version, requirement):
+def make_fake_wheel_and_sdist(name, version, requirement, extra_metadata=""):
     """Returns the wheel and the sdist of a fake package, as a dict from file name to content.
 
     The package defines the variable ORIGIN, which shows tests how the package was installed.
     ORIGIN is "published" in the returned wheel, and "ours" in a wheel built from the sdist.
     """
-    extra_metadata = f"Requires-Dist: {requirement}\n" if requirement else ""
+    extra_metadata += f"Requires-Dist: {requirement}\n" if requirement else ""
     filler_files = {f"{name}/v{version}/part{number}.py": "" for number in range(400 if name == "large" else 1)}
     published, built = (
         make_wheel(name, version, {f"{name}/__init__.py": f"ORIGIN = '{origin}'\n"} | filler_files, extra_metadata)

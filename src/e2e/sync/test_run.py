@@ -5,8 +5,8 @@ import subprocess
 
 import pytest
 from harness import CHECKOUT
-from sync.sample_projects import LOCK_FILES, lock_dependencies, set_up_project_and_index
-from sync.test_sync_replay import NO_JVM, is_full_run
+from sync.sample_projects import LOCK_FILES, lock_dependencies, make_fake_wheel_and_sdist, set_up_project_and_index
+from sync.test_sync_replay import IMPORT_WEB, LATER_SCRIPT, NO_JVM, PLANT_BYTECODE, SITE_PACKAGES, is_full_run
 
 ECHO_SCRIPT = "import sys, web\nprint(web.ORIGIN, sys.argv[1:], sys.stdin.read())\nsys.exit(7)\n"
 
@@ -68,6 +68,47 @@ def test_run_becomes_the_command_and_needs_no_jvm_when_idle(app):
         assert int(process.stdout.readline()) == process.pid
         process.terminate()
         assert process.wait() == -signal.SIGTERM
+
+
+@pytest.mark.cold_jvm
+def test_idle_run_needs_no_jvm_on_an_ordinary_day(app, subtests):
+    app.run("asaman sync; asaman run true; UV_NO_PROGRESS=1 asaman run true")
+    app.write({"../tomorrow.py": LATER_SCRIPT})
+    idle_runs = {
+        "locked": "asaman run --locked true",
+        "after bytecode": f"{IMPORT_WEB}; asaman run true",
+        "after a commit": "git add -A; git commit -qm change; asaman run true",
+        "two callers": "UV_NO_PROGRESS=1 asaman run true; asaman run true",
+        "on the next day": f'python3 -I -S ../tomorrow.py 86400 "{CHECKOUT}/src/python/checkout.py" run true',
+    }
+    for name, command in idle_runs.items():
+        with subtests.test(name):
+            app.run(f"set -e; {NO_JVM} {command}")
+
+    app.run(PLANT_BYTECODE)
+    app.run("asaman status", "web", code=1)
+    app.run("asaman sync")
+    assert "mine" not in app.run(IMPORT_WEB)
+    app.run(f"asaman run true; touch $(echo {SITE_PACKAGES})/web/added.py; {NO_JVM} asaman run true", "cannot start Java", code=2)
+
+
+def test_only_sync_asks_an_unreachable_host_again(app, index):
+    url = "Project-URL: Source, https://git.example.org/team/news\n"
+    for version in "12":
+        index.publish(make_fake_wheel_and_sdist("news", version, "", url))
+    app.write({"asaman.toml": app.read("asaman.toml") + '[verify]\nrepository-hosts = ["git.example.org"]\n'})
+    app = app.at(GIT_TRACE=str(app / "../git.log"), GIT_CONFIG_PARAMETERS="'url.https://127.0.0.1:9/.insteadOf'='https://'")
+    for version in "12":
+        lock_dependencies(app, "uv", [f"news=={version}"])
+        app.run("asaman sync")
+        app.commit()
+    assert "unreachable" in app.read("verified-uv.txt")
+
+    app.run("rm ../git.log; touch uv.lock; asaman run true; touch ../git.log")
+    assert "ls-remote" not in app.read("../git.log")
+    assert not is_full_run(app, "asaman run true")
+    app.run("asaman sync")
+    assert "ls-remote" in app.read("../git.log")
 
 
 @pytest.mark.cold_jvm

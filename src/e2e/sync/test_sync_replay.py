@@ -9,6 +9,14 @@ from sync.sample_projects import lock_dependencies, set_up_project_and_index
 # The JVM cannot start with so little memory, and the launcher then exits with 2.
 NO_JVM = "ulimit -v 1000000;"
 SITE_PACKAGES = ".venv/lib/*/site-packages"
+IMPORT_WEB = "env -u PYTHONDONTWRITEBYTECODE .venv/bin/python -c 'import web; print(web.ORIGIN)'"
+PLANT_BYTECODE = f"f=$(echo {SITE_PACKAGES}/web/__pycache__/__init__.*.pyc); cp -p $f old; sed s/ours/mine/ < old > $f; touch -r old $f"
+# Takes a number of seconds by which to advance the clock, and a script to run.
+LATER_SCRIPT = """import runpy, sys, time
+now = time.time() + int(sys.argv.pop(1))
+time.time = lambda: now
+runpy.run_path(sys.argv.pop(1), run_name="__main__")
+"""
 
 
 @pytest.fixture
@@ -69,12 +77,11 @@ def test_sync_finds_overwritten_file_whose_size_and_time_are_restored(app):
 
 
 def test_sync_finds_overwritten_bytecode_whose_size_and_time_are_restored(app):
-    import_web = "env -u PYTHONDONTWRITEBYTECODE .venv/bin/python -c 'import web; print(web.ORIGIN)'"
-    app.run(f"asaman sync; {import_web}; sleep 0.1; asaman sync")
-    app.run(f"f=$(echo {SITE_PACKAGES}/web/__pycache__/__init__.*.pyc); cp -p $f old; sed s/ours/mine/ < old > $f; touch -r old $f")
-    assert "mine" in app.run(import_web)
+    app.run(f"asaman sync; {IMPORT_WEB}; sleep 0.1; asaman sync")
+    app.run(PLANT_BYTECODE)
+    assert "mine" in app.run(IMPORT_WEB)
     app.run("asaman sync")
-    assert "mine" not in app.run(import_web)
+    assert "mine" not in app.run(IMPORT_WEB)
 
 
 def test_sync_with_argument_file_or_upgrade_is_never_repeated(app):
@@ -97,9 +104,7 @@ def test_idle_sync_repeats_output_without_jvm_until_date_or_record_changes(app):
     assert "2 kept" in app.read("idle.out") and "warning:" in app.read("idle.err")
     assert (app.read("idle.out"), app.read("idle.err")) == (app.read("full.out"), app.read("full.err"))
 
-    app.write({"later.py": "import runpy, sys, time\n"
-                           "now = time.time() + int(sys.argv.pop(1))\ntime.time = lambda: now\n"
-                           "runpy.run_path(sys.argv.pop(1), run_name='__main__')\n"})
+    app.write({"later.py": LATER_SCRIPT})
     later = f'{NO_JVM} python3 -I -S later.py {{}} "{CHECKOUT}/src/python/checkout.py" {sync}'
     app.run(later.format(0), "2 kept")
     app.run(later.format(86400), "cannot start Java", code=2)

@@ -51,7 +51,7 @@ public record LockEntryFactory(
     return new DistributionFile(
         file.fileName(),
         url,
-        FileHasher.hashBlob(sourceFetcher.store(), file.digest(), algorithms),
+        FileHasher.hashFile(sourceFetcher.store().verifiedPath(file.digest()), algorithms),
         sourceFetcher.findUploadTime(source),
         OptionalLong.of(file.digest().size()));
   }

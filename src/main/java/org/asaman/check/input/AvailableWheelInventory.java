@@ -26,6 +26,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileDigests;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.files.UnixFileOwnership;
@@ -177,7 +178,7 @@ public record AvailableWheelInventory(
     GitLfsPointerDetector.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       wheel.requireRelease(release.name(), release.version());
-      Digest digest = Digest.ofFile(file);
+      Digest digest = FileDigests.of(file);
       Optional<BuildRecord> record =
           hasRecord(file) ? Optional.of(BuildRecord.read(recordPath(file))) : Optional.empty();
       Optional<BuildRecord> ownRecord =

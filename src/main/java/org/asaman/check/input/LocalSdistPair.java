@@ -12,6 +12,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.snapshot.FileDigests;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.event.ProgressListener;
@@ -110,7 +111,7 @@ public record LocalSdistPair(WheelToVerify.OnDisk wheel, Path sdist, boolean isN
     return sdist.endsWith(file.filename())
         && file.sha256().stream()
             .allMatch(sha256 ->
-                sha256.equals(ExceptionTranslator.read(sdist, () -> Digest.ofFile(sdist)).hash()));
+                sha256.equals(ExceptionTranslator.read(sdist, () -> FileDigests.of(sdist)).hash()));
   }
 
   private void noteIgnored(String reason, ProgressListener listener) {
@@ -122,7 +123,7 @@ public record LocalSdistPair(WheelToVerify.OnDisk wheel, Path sdist, boolean isN
   /// Adds a local file to the cache, and returns the file's name, URL, hash and size.
   static DistributionFile importLocalFile(Path file, DiskCacheStore store) {
     // The store would report a missing or unreadable file as a fault of the cache.
-    Digest _ = ExceptionTranslator.read(file, () -> Digest.ofFile(file));
+    Digest _ = ExceptionTranslator.read(file, () -> FileDigests.of(file));
     Digest digest = store.putFile(file);
     store.indexBySha256(digest);
     return DistributionFile.of(

@@ -13,6 +13,7 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileDigests;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.index.DistributionFile;
 
@@ -65,7 +66,7 @@ public sealed interface WheelToVerify {
     }
 
     public Digest digest() {
-      return ExceptionTranslator.read(path, () -> Digest.ofFile(path));
+      return ExceptionTranslator.read(path, () -> FileDigests.of(path));
     }
 
     public static OnDisk of(Path path) {

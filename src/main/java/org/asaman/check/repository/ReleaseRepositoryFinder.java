@@ -175,9 +175,7 @@ public record ReleaseRepositoryFinder(
         .orElseGet(() -> {
           Path archive = store.verifiedPath(index.downloadPinned(project, file, store));
           Optional<byte[]> pkgInfo =
-              file.isWheel()
-                  ? Optional.empty()
-                  : SdistFileTree.readFile(file.filename(), archive, store, "PKG-INFO");
+              file.isWheel() ? Optional.empty() : readPkgInfo(file.filename(), archive);
           if (pkgInfo.isPresent()) {
             return pkgInfo.get();
           }
@@ -245,5 +243,11 @@ public record ReleaseRepositoryFinder(
         .sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN)))
         .toList()
         .reversed();
+  }
+
+  private Optional<byte[]> readPkgInfo(String fileName, Path archive) {
+    try (SdistFileTree sdist = SdistFileTree.read(fileName, archive, store)) {
+      return sdist.readBytes("PKG-INFO").filter(_ -> !sdist.linkTargets().containsKey("PKG-INFO"));
+    }
   }
 }

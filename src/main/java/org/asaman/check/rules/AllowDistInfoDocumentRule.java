@@ -3,9 +3,9 @@ package org.asaman.check.rules;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.check.compare.filetree.FileContentClassifier;
-import org.asaman.check.compare.filetree.FileContentFingerprint;
 import org.asaman.check.compare.filetree.FileTree;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.digest.FileContentFingerprint;
 import org.asaman.gate.facts.FileExecutionRisk;
 
 /// Accepts a document in `.dist-info`, such as a license, that was copied from the project's

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.check.buildsystem.GitAttributes;
 import org.asaman.check.compare.filetree.CommitFileTree;
 import org.asaman.check.compare.filetree.FileContentClassifier;
-import org.asaman.check.compare.filetree.FileContentFingerprint;
+import org.asaman.formats.digest.FileContentFingerprint;
 
 /// Accepts the changes that `git checkout` or `git archive` makes to a file because of
 /// `.gitattributes`, such as Git LFS downloads and `export-subst` expansion.

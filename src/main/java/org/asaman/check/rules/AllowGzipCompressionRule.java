@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
 import org.asaman.check.compare.filetree.FileContentClassifier;
-import org.asaman.check.compare.filetree.FileContentFingerprint;
 import org.asaman.check.compare.filetree.FileTree;
+import org.asaman.formats.digest.FileContentFingerprint;
 import org.asaman.formats.wheel.InstalledLayout;
 
 /// Accepts a file that differs from the expected file only by gzip compression, such as

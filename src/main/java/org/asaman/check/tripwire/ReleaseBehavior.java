@@ -18,11 +18,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.asaman.check.compare.filetree.FileTree;
 import org.asaman.check.result.UpdateRemark;
 import org.asaman.formats.archive.ArchiveMemberPaths;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.python.PythonParser;
+import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
+import org.asaman.formats.wheel.MachineCode;
+import org.asaman.host.cache.FactCache;
 import org.asaman.host.concurrent.ParallelTasks;
 
 /// What the modules of one release do. Modules are identified by their paths.
@@ -69,15 +74,77 @@ final class ReleaseBehavior {
     this.files = files;
   }
 
-  static ReleaseBehavior of(FileTree files, Predicate<String> isUnchanged) {
-    return withLargeStack(
-        () -> new ImportSimulator(files, /* collectsAllEffects= */ false).run(isUnchanged));
+  /// A simulation's result as a cached fact.
+  ///
+  /// @param unchanged the answers on the old release that the result depends on, by path
+  private record Saved(
+      List<Occurrence> occurrences,
+      Map<String, String> names,
+      Map<String, Map<String, Integer>> importers,
+      Set<String> listedDirectories,
+      Set<String> topLevelPaths,
+      Set<String> tests,
+      Set<String> unreadable,
+      Map<UpdateRemark.Kind, SortedSet<String>> users,
+      Map<String, Boolean> unchanged) {}
+
+  /// Simulates the imports of a release, unless the result is cached.
+  ///
+  /// @param ofAllCode whether to add the effects of the functions and scripts that no import runs
+  static ReleaseBehavior of(
+      FileTree files, Predicate<String> isUnchanged, boolean ofAllCode, FactCache facts) {
+    List<?> inputs = List.of(ofAllCode, identify(files));
+    Saved saved =
+        facts
+            .find(Saved.class, inputs)
+            .filter(known ->
+                known.unchanged().entrySet().stream()
+                    .allMatch(answer -> answer.getValue() == isUnchanged.test(answer.getKey())))
+            .orElseGet(() -> facts.put(inputs, simulate(files, isUnchanged, ofAllCode)));
+    ReleaseBehavior behavior = new ReleaseBehavior(files);
+    behavior.occurrences.addAll(saved.occurrences());
+    behavior.names.putAll(saved.names());
+    behavior.importers.putAll(saved.importers());
+    behavior.listedDirectories.addAll(saved.listedDirectories());
+    behavior.topLevelPaths.addAll(saved.topLevelPaths());
+    behavior.tests.addAll(saved.tests());
+    behavior.unreadable.addAll(saved.unreadable());
+    behavior.users.putAll(saved.users());
+    return behavior;
   }
 
-  /// Like [#of], but also has the effects of the functions and scripts that no import runs.
-  static ReleaseBehavior ofAllCode(FileTree files, Predicate<String> isUnchanged) {
-    return withLargeStack(
-        () -> new ImportSimulator(files, /* collectsAllEffects= */ true).run(isUnchanged));
+  /// Returns the digest of all paths, and of the content of every file but native libraries, which
+  /// are large and which the simulation never reads.
+  private static Digest identify(FileTree files) {
+    return Digest.ofUtf8(
+        files.paths().stream()
+            .map(path ->
+                path
+                    + "\0"
+                    + (MachineCode.isExtensionModule(path)
+                            && !FileKind.runsAtPythonStartup(path)
+                            && PackageModule.of(files, path).isEmpty()
+                        ? ""
+                        : files.fingerprint(path).sha256()))
+            .collect(Collectors.joining("\0")));
+  }
+
+  private static Saved simulate(FileTree files, Predicate<String> isUnchanged, boolean ofAllCode) {
+    Map<String, Boolean> answers = new LinkedHashMap<>();
+    ReleaseBehavior found =
+        withLargeStack(() ->
+            new ImportSimulator(files, ofAllCode)
+                .run(path -> answers.computeIfAbsent(path, isUnchanged::test)));
+    return new Saved(
+        found.occurrences,
+        found.names,
+        found.importers,
+        found.listedDirectories,
+        found.topLevelPaths,
+        found.tests,
+        found.unreadable,
+        found.users,
+        answers);
   }
 
   /// Runs `analysis` in a thread with a large stack, because parsing deeply nested Python code can

@@ -20,6 +20,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.FileKind;
 import org.asaman.formats.wheel.InstalledLayout;
 import org.asaman.gate.facts.VerificationFinding;
+import org.asaman.host.cache.FactCache;
 import org.asaman.host.concurrent.Lazy;
 
 /// Finds dangerous behavior that is new in a release's Python code: starting a process or opening a
@@ -27,6 +28,7 @@ import org.asaman.host.concurrent.Lazy;
 public final class Tripwire {
   private final Release release;
   private final FileTree files;
+  private final FactCache facts;
   private final Predicate<String> isUnchanged;
   private final Supplier<ReleaseBehavior> behavior;
   private final Supplier<Optional<Baseline>> oldRelease;
@@ -44,17 +46,23 @@ public final class Tripwire {
       Release release,
       FileTree files,
       Supplier<Optional<Baseline>> oldRelease,
-      Predicate<String> isUnchanged) {
+      Predicate<String> isUnchanged,
+      FactCache facts) {
+    this.facts = facts;
     this.release = release;
     this.files = files;
     this.oldRelease = new Lazy<>(oldRelease);
     this.isUnchanged = isUnchanged;
-    this.behavior = new Lazy<>(() -> ReleaseBehavior.of(files, isUnchanged));
+    this.behavior = new Lazy<>(() -> simulateImports(files));
     this.newCalls = new Lazy<>(() -> findNewCalls(behavior.get()));
   }
 
+  private ReleaseBehavior simulateImports(FileTree tree) {
+    return ReleaseBehavior.of(tree, isUnchanged, /* ofAllCode= */ false, facts);
+  }
+
   private ReleaseBehavior analyzeOldRelease() {
-    return ReleaseBehavior.of(oldFiles(), isUnchanged);
+    return simulateImports(oldFiles());
   }
 
   private FileTree oldFiles() {
@@ -95,10 +103,12 @@ public final class Tripwire {
     if (program.isPresent()) {
       return program.map("%s is a new or changed program"::formatted);
     }
-    ReleaseBehavior current = ReleaseBehavior.ofAllCode(files, isUnchanged);
+    ReleaseBehavior current = ReleaseBehavior.of(files, isUnchanged, /* ofAllCode= */ true, facts);
     return Optional.of(current)
         .filter(_ -> !current.occurrences.isEmpty())
-        .flatMap(_ -> compare(current, ReleaseBehavior.ofAllCode(old, isUnchanged)).findAnywhere())
+        .flatMap(_ ->
+            compare(current, ReleaseBehavior.of(old, isUnchanged, /* ofAllCode= */ true, facts))
+                .findAnywhere())
         .map(call -> call.module() + " now " + call.effect().kind().action)
         .or(() ->
             current.unreadable.stream()
@@ -121,9 +131,7 @@ public final class Tripwire {
   public List<VerificationFinding> findStopsWithoutPatches(
       Predicate<String> isCommitted, FileTree sdist, Map<String, String> patchedFiles) {
     Set<NewCall.Signature> upstream =
-        findNewCalls(
-                ReleaseBehavior.of(new UnpatchedFiles(files, sdist, patchedFiles), isUnchanged))
-            .stream()
+        findNewCalls(simulateImports(new UnpatchedFiles(files, sdist, patchedFiles))).stream()
             .map(NewCall::signature)
             .collect(Collectors.toSet());
     return new NewCallFormatter(release, files)

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.asaman.check.compare.filetree.FileContentFingerprint;
 import org.asaman.check.compare.filetree.FileTree;
+import org.asaman.formats.digest.FileContentFingerprint;
 
 /// A wheel's files as they would be without the user's patches.
 final class UnpatchedFiles implements FileTree {

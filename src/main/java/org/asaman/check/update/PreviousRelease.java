@@ -23,12 +23,14 @@ import org.asaman.check.update.PackageHistory.Replaced;
 import org.asaman.check.update.PackageHistory.RepositoryEvidence;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ReasonCode;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.gate.facts.GitRepositoryCheckResult.RepositoryUrlSource;
 import org.asaman.gate.facts.VerificationFinding;
+import org.asaman.host.cache.FileDependentResultCache;
 import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.git.GitRemote;
 import org.asaman.host.index.DistributionFile;
@@ -564,7 +566,12 @@ final class PreviousRelease {
             .flatMap(old -> old.wheels().stream())
             .min(Comparator.comparing(WheelName::of, mostSimilarFirst()));
     if (replaced.isEmpty() || ownWheel.isPresent()) {
-      return ownWheel.map(file -> archives.files().open(WheelName.of(file).fileName(), file));
+      return ownWheel.map(file ->
+          archives
+              .files()
+              .open(
+                  WheelName.of(file).fileName(),
+                  FileDependentResultCache.put(PathCanonicalizer.of(file), resources.store())));
     }
     // If asaman built the update, build the previous release too. Its published wheel may have
     // files that the project's own build never installed.

@@ -31,7 +31,7 @@ public final class ReleaseArchives implements AutoCloseable {
   ReleaseArchives(ProjectName name, UpdateCheck.Resources resources) {
     this.name = name;
     this.resources = resources;
-    this.files = new OpenArchives(resources.store(), /* extractsSdists= */ true);
+    this.files = new OpenArchives(resources.store());
     this.clones = new OpenClones(() -> resources.repositories().get().cloneCache());
   }
 

@@ -219,7 +219,8 @@ public final class UpdateCheck {
             update.release(),
             installed,
             () -> previous.toTripwireBaseline(installed),
-            path -> previous.hasSameFile(installed, path));
+            path -> previous.hasSameFile(installed, path),
+            resources.store().facts());
     EvidenceRounds rounds =
         new EvidenceRounds(
             new UpdateEvidence(

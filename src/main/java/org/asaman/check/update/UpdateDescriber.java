@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -115,7 +116,9 @@ record UpdateDescriber(
             : tracer.source.paths().map(paths -> paths.toInstalledLayout(current)).orElse(current);
     return new UpdateDescription(
         isNewPackage(),
-        baseline.flatMap(files -> ExceptionTranslator.tryGet(() -> measure(files, measured))),
+        baseline.flatMap(files ->
+            ExceptionTranslator.tryGet(
+                () -> measure(files, measured, oldFiles.isPresent() && tracer.archive.isWheel()))),
         remarks,
         refs.flatMap(this::findPreviousCommit),
         oldFiles
@@ -147,13 +150,33 @@ record UpdateDescriber(
     return new Release(update.name().name(), previous.version().orElseThrow());
   }
 
-  private static UpdateDescription.Size measure(FileTree old, FileTree current) {
+  /// @param areWheels false if the files come from an sdist, of which asaman reads only smaller
+  ///   files
+  private UpdateDescription.Size measure(FileTree old, FileTree current, boolean areWheels) {
     List<String> paths =
         Stream.concat(old.paths().stream(), current.paths().stream())
             .distinct()
             .filter(path -> !path.startsWith(InstalledLayout.DIST_INFO))
             .filter(path -> !old.hasSameLines(current, path))
             .toList();
+    BiFunction<FileTree, String, String> hash =
+        (files, path) -> files.hasFile(path) ? files.fingerprint(path).sha256() : "";
+    List<String> changes =
+        paths.stream()
+            .map(path ->
+                String.join("\0", path, hash.apply(old, path), hash.apply(current, path), ""))
+            .toList();
+    return fetcher()
+        .store()
+        .facts()
+        .get(
+            UpdateDescription.Size.class,
+            List.of(areWheels, changes),
+            () -> countLines(old, current, paths));
+  }
+
+  private static UpdateDescription.Size countLines(
+      FileTree old, FileTree current, List<String> paths) {
     long added = 0;
     long removed = 0;
     for (String path : paths) {

@@ -17,7 +17,12 @@ import org.asaman.formats.wheel.EntryPoints;
 public record WheelFileHashes(
     Path file, SortedMap<String, String> sha256ByPath, String entryPointsText) {
   public static WheelFileHashes read(Release release, Path file) {
-    try (WheelFileTree wheel = open(file)) {
+    return read(release, file, open(file));
+  }
+
+  /// Hashes the files of `archive`, which has the content of `file`, and closes it.
+  public static WheelFileHashes read(Release release, Path file, WheelFileTree archive) {
+    try (WheelFileTree wheel = archive) {
       SortedMap<String, String> sha256ByPath = new TreeMap<>();
       // Hash the actual content, because the hashes in `RECORD` could be forged.
       wheel.paths().forEach(member -> sha256ByPath.put(member, wheel.fingerprint(member).sha256()));

@@ -20,9 +20,24 @@ public final class SourceArchiveReader {
   /// Passes each member of a `.tar.gz`, `.tgz`, `.tar.bz2`, `.tar.xz` or `.zip` file to `sink`, in
   /// archive order. Throws as soon as the archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
+    read(archive.toString(), archive, /* isCaseSensitive= */ false, limits, sink);
+  }
+
+  /// Like [#read] or [#readCaseSensitive], for a file whose format follows from `fileName`.
+  public static void read(
+      String fileName,
+      Path archive,
+      boolean isCaseSensitive,
+      ArchiveLimits limits,
+      ArchiveMemberSink sink) {
     read(
         archive,
-        new ArchiveValidationRules(archive.toString(), ArchiveValidationMode.SOURCE, limits),
+        new ArchiveValidationRules(
+            fileName,
+            isCaseSensitive
+                ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE
+                : ArchiveValidationMode.SOURCE,
+            limits),
         sink);
   }
 
@@ -62,10 +77,7 @@ public final class SourceArchiveReader {
   /// @param fileName the archive's original name, which determines its format and appears in errors
   public static void readCaseSensitive(
       String fileName, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    read(
-        archive,
-        new ArchiveValidationRules(fileName, ArchiveValidationMode.CASE_SENSITIVE_SOURCE, limits),
-        sink);
+    read(fileName, archive, /* isCaseSensitive= */ true, limits, sink);
   }
 
   /// Passes each member of an uncompressed tar archive to `sink`.

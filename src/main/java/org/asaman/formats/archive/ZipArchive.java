@@ -106,7 +106,7 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  static void requireFile(Path file) {
+  public static void requireFile(Path file) {
     if (!Files.isRegularFile(file)) {
       throw AsamanException.badFile(
           file,

@@ -22,6 +22,10 @@ public record UnixFileStat(int mode, long inode, long size, long mtime, long cti
   /// Stands for the target of a broken link.
   public static final UnixFileStat NONE = new UnixFileStat(0, 0, 0, 0, 0);
 
+  /// The kernel's clock for file times advances in steps. Right after a write, a second write could
+  /// get the same ctime.
+  private static final Duration CLOCK_STEP = Duration.ofMillis(50);
+
   private static final int TYPE_MASK = 0170000;
   private static final int DIRECTORY = 0040000;
   private static final int REGULAR_FILE = 0100000;
@@ -101,5 +105,11 @@ public record UnixFileStat(int mode, long inode, long size, long mtime, long cti
     return ctime != 0
         && (ctime % 1_000_000_000 != 0
             || changeTime.plus(TIMESTAMP_GRANULARITY).isBefore(Instant.now()));
+  }
+
+  /// Like [#hasReliableCtime], and also false right after a write.
+  public boolean revealsNextWrite() {
+    return hasReliableCtime()
+        && Instant.EPOCH.plusNanos(ctime).plus(CLOCK_STEP).isBefore(Instant.now());
   }
 }

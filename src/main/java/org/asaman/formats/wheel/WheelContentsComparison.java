@@ -36,10 +36,18 @@ public final class WheelContentsComparison {
   private final SortedMap<String, Optional<String>> changedFiles = new TreeMap<>();
 
   public WheelContentsComparison(WheelContents built, WheelContents published) {
+    this(built, built.normalizedPaths(), published, published.normalizedPaths());
+  }
+
+  private WheelContentsComparison(
+      WheelContents built,
+      Map<String, String> builtPaths,
+      WheelContents published,
+      Map<String, String> publishedPaths) {
     this.built = built;
     this.published = published;
-    builtPaths = built.normalizedPaths();
-    publishedPaths = published.normalizedPaths();
+    this.builtPaths = builtPaths;
+    this.publishedPaths = publishedPaths;
     builtPaths.forEach((normalizedPath, path) -> {
       Optional<String> publishedPath = Optional.ofNullable(publishedPaths.get(normalizedPath));
       if (!checksum(built, Optional.of(path)).equals(checksum(published, publishedPath))) {
@@ -52,9 +60,13 @@ public final class WheelContentsComparison {
     return built;
   }
 
+  public WheelContents published() {
+    return published;
+  }
+
   /// Returns a comparison with the built and the published wheel swapped.
   public WheelContentsComparison reversed() {
-    return new WheelContentsComparison(published, built);
+    return new WheelContentsComparison(published, publishedPaths, built, builtPaths);
   }
 
   /// Returns the published entry points that the built wheel lacks, or maps to another object.

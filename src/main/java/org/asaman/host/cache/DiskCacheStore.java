@@ -17,10 +17,8 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -28,7 +26,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.FileDigests;
 import org.asaman.formats.snapshot.UnixFileStat;
+import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.concurrent.ParallelTasks;
 import org.asaman.host.concurrent.PerKeyMutex;
 import org.asaman.host.files.AtomicFile;
@@ -60,9 +60,8 @@ public final class DiskCacheStore implements AutoCloseable {
   private final FailedBuildCache failedBuilds;
   private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
 
-  /// The state that each blob had when this run hashed it.
-  private final Map<Digest, UnixFileStat> verified = new ConcurrentHashMap<>();
-
+  private final UnpackedArchives unpackedArchives;
+  final Supplier<String> ownCode = new Lazy<>(() -> FactCache.identifyOwnCode(this));
   private volatile boolean offline;
 
   private DiskCacheStore(ValidatedCacheDirectory directory, PerRunTempDirectory tempDirectory) {
@@ -71,6 +70,7 @@ public final class DiskCacheStore implements AutoCloseable {
     this.tempDirectory = tempDirectory;
     this.usageTracker = new CacheUsageTracker(root.resolve("lock"));
     this.failedBuilds = new FailedBuildCache(root, tempDirectory);
+    this.unpackedArchives = new UnpackedArchives(this, tempDirectory);
   }
 
   /// Opens the cache at `root`, creating it if the folder is missing or empty.
@@ -99,6 +99,20 @@ public final class DiskCacheStore implements AutoCloseable {
 
   public Path root() {
     return root;
+  }
+
+  public FactCache facts() {
+    return new FactCache(Optional.of(this));
+  }
+
+  public UnpackedArchives unpackedArchives() {
+    return unpackedArchives;
+  }
+
+  /// Returns the SHA-256 of a file if it is a blob of this cache, without reading it.
+  public Optional<String> identify(Path file) {
+    return Optional.of(String.valueOf(file.getFileName()))
+        .filter(_ -> file.startsWith(root.resolve("cas")));
   }
 
   public FailedBuildCache failedBuilds() {
@@ -142,16 +156,22 @@ public final class DiskCacheStore implements AutoCloseable {
 
   public Digest put(byte[] content) {
     Digest digest = Digest.of(content);
+    put(new ByteArrayInputStream(content), digest);
+    return digest;
+  }
+
+  /// Stores content that this run has already hashed.
+  public void put(InputStream content, Digest digest) {
     if (!has(digest)) {
       Path tempFile = tempDirectory.newFilePath();
       try {
-        commitBlob(Files.write(tempFile, content), digest);
+        long _ = Files.copy(content, tempFile);
+        commitBlob(tempFile, digest);
       } catch (IOException e) {
         tempDirectory.delete(tempFile);
         throw ioError(e);
       }
     }
-    return digest;
   }
 
   public Digest putText(String text) {
@@ -199,7 +219,7 @@ public final class DiskCacheStore implements AutoCloseable {
     FilePermissions.makeReadOnly(tempFile, /* executable= */ false);
     try {
       move(tempFile, entryPath("cas", digest));
-      markVerified(digest);
+      FileDigests.remember(entryPath("cas", digest), digest);
     } catch (FileSystemException e) {
       // On Windows the move fails if another thread or process stored the blob first and has it
       // open.
@@ -253,7 +273,7 @@ public final class DiskCacheStore implements AutoCloseable {
   public void materialize(Digest digest, Path target, boolean executable) throws IOException {
     linkOrCopy(verifiedPath(digest), target, executable);
     // A new link changes the ctime.
-    markVerified(digest);
+    FileDigests.remember(entryPath("cas", digest), digest);
   }
 
   /// Creates a read-only, non-executable file at `target` with the content of a cached blob.
@@ -296,9 +316,7 @@ public final class DiskCacheStore implements AutoCloseable {
     Path path = entryPath("cas", digest);
     try {
       long _ = usageTracker.markUsed(path);
-      UnixFileStat stat = UnixFileStat.of(path);
-      if (stat.equals(verified.get(digest)) || Digest.ofFile(path).hash().equals(digest.hash())) {
-        verified.put(digest, stat);
+      if (FileDigests.of(path).hash().equals(digest.hash())) {
         return path;
       }
       Files.deleteIfExists(path);
@@ -306,10 +324,6 @@ public final class DiskCacheStore implements AutoCloseable {
       throw ioError(e);
     }
     throw corruptionError(path);
-  }
-
-  private void markVerified(Digest digest) throws IOException {
-    verified.put(digest, UnixFileStat.of(entryPath("cas", digest)));
   }
 
   /// Returns the path of a blob without reading it. Use it only right after storing the blob.
@@ -491,7 +505,7 @@ public final class DiskCacheStore implements AutoCloseable {
   /// must therefore call this method, or it could never free space. Entries that another open
   /// instance uses stay protected.
   public void releaseUsedEntries() {
-    verified.clear();
+    unpackedArchives.shrinkTo(0);
     // If this fails, the entries just stay in the cache for longer, so ignore errors.
     ExceptionTranslator.runQuietly(tempDirectory::resetStartTime);
   }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.snapshot.FileDigests;
 import org.asaman.formats.snapshot.UnixFileStat;
 
 /// Caches results that depend on files outside the cache, such as the hash of `libpython` or the
@@ -42,14 +43,14 @@ public record FileDependentResultCache(Optional<DiskCacheStore> cacheStore) {
 
   public Digest digest(Path file) throws IOException {
     if (cacheStore.isEmpty()) {
-      return Digest.ofFile(file);
+      return FileDigests.of(file);
     }
     Optional<Digest> key = fingerprint(file);
     Optional<Digest> cachedDigest = key.flatMap(cacheStore.get()::findDigest);
     if (cachedDigest.isPresent()) {
       return cachedDigest.get();
     }
-    Digest digest = Digest.ofFile(file);
+    Digest digest = FileDigests.of(file);
     key.ifPresent(fingerprint -> cacheStore.get().putValue(fingerprint, digest));
     return digest;
   }

@@ -8,8 +8,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,10 +23,6 @@ import org.asaman.formats.snapshot.UnixFileStat;
 /// the files. A fact holds while the file has the same inode, size and ctime. A write changes the
 /// ctime, unless it goes through an open memory mapping, and no program can set it back.
 public final class FileFactCache {
-  /// The kernel's clock for file times advances in steps. Right after a write, a second write could
-  /// get the same ctime.
-  private static final Duration CLOCK_STEP = Duration.ofMillis(50);
-
   private record Fact(long inode, long size, long ctime, String text) {
     boolean describes(UnixFileStat stat) {
       return inode == stat.inode() && size == stat.size() && ctime == stat.ctime();
@@ -82,8 +76,7 @@ public final class FileFactCache {
       current.put(name, fact);
       return Optional.of(fact.text());
     }
-    Instant changeTime = Instant.EPOCH.plusNanos(stat.ctime());
-    if (stat.hasReliableCtime() && changeTime.plus(CLOCK_STEP).isBefore(Instant.now())) {
+    if (stat.revealsNextWrite()) {
       awaited.put(name, stat);
     } else {
       awaited.remove(name);

@@ -16,9 +16,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.formats.snapshot.FileDigests;
 
 /// Hashes files with several algorithms in one pass, and verifies them against expected hashes.
 public final class FileHasher {
@@ -49,6 +50,10 @@ public final class FileHasher {
 
   /// Returns one hash of the file per algorithm, sorted by algorithm name.
   public static List<Hash> hashFile(Path file, Collection<String> algorithms) {
+    if (Set.copyOf(algorithms).equals(Set.of("sha256"))) {
+      return List.of(
+          Hash.sha256(ExceptionTranslator.read(file, () -> FileDigests.of(file)).hash()));
+    }
     FileHasher hasher = new FileHasher(algorithms);
     try (OutputStream out = hasher.wrap(OutputStream.nullOutputStream())) {
       long _ = Files.copy(file, out);
@@ -62,24 +67,6 @@ public final class FileHasher {
   public static void verify(String displayName, Path file, List<Hash> expected) {
     requireAnyMatch(
         displayName, expected, hashFile(file, expected.stream().map(Hash::algorithm).toList()));
-  }
-
-  /// Like [#verify(String, Path, List)], for a blob, whose SHA-256 is known.
-  public static void verify(
-      String displayName, DiskCacheStore store, Digest blob, List<Hash> expected) {
-    requireAnyMatch(
-        displayName,
-        expected,
-        hashBlob(store, blob, expected.stream().map(Hash::algorithm).toList()));
-  }
-
-  /// Like [#hashFile], for a blob, whose SHA-256 is known.
-  public static List<Hash> hashBlob(
-      DiskCacheStore store, Digest blob, Collection<String> algorithms) {
-    Path file = store.verifiedPath(blob);
-    return Set.of("sha256").containsAll(algorithms)
-        ? List.of(Hash.sha256(blob.hash()))
-        : hashFile(file, algorithms);
   }
 
   static void requireAnyMatch(String displayName, List<Hash> expected, List<Hash> actual) {

@@ -252,8 +252,9 @@ public final class LockedDistributionVerifier {
         ? index.download(file, List.of(), store).equals(digest)
         : file.sha256()
             .map(digest.hash()::equals)
-            .orElseGet(
-                () -> file.hasAnyHash(FileHasher.hashBlob(store, digest, FileHasher.ALGORITHMS)));
+            .orElseGet(() ->
+                file.hasAnyHash(
+                    FileHasher.hashFile(store.verifiedPath(digest), FileHasher.ALGORITHMS)));
   }
 
   /// Checks that a pinned URL points to a server that the index uses for the same package. `asaman

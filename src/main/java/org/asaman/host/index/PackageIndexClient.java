@@ -392,7 +392,7 @@ public final class PackageIndexClient {
     Optional<Digest> cachedDigest =
         file.hashes().stream().flatMap(hash -> store.findBySha256(hash.hex()).stream()).findFirst();
     if (cachedDigest.isPresent()) {
-      FileHasher.verify(file.filename(), store, cachedDigest.get(), expectedHashes);
+      FileHasher.verify(file.filename(), store.verifiedPath(cachedDigest.get()), expectedHashes);
       return cachedDigest.get();
     }
     try (ScratchFolder folder = store.createScratchFolder("download")) {

@@ -21,6 +21,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileDigests;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.index.DistributionFile;
 import org.asaman.host.index.PackageIndexClient;
@@ -130,7 +131,7 @@ public record WheelWithBuildRecord(
   }
 
   public static Digest hashWheel(Path wheel) {
-    return ExceptionTranslator.read(wheel, () -> Digest.ofFile(wheel));
+    return ExceptionTranslator.read(wheel, () -> FileDigests.of(wheel));
   }
 
   public DistributionFile recordedSdist() {

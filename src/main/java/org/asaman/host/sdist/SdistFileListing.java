@@ -1,9 +1,8 @@
 package org.asaman.host.sdist;
 
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +13,9 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.cache.UnpackedArchive;
 
 /// Lists the files in an sdist archive. Paths are relative to the archive's top-level folder.
 public record SdistFileListing(SortedMap<String, Member> files) {
@@ -27,9 +28,14 @@ public record SdistFileListing(SortedMap<String, Member> files) {
 
   /// Lists the files in an sdist. `content` is the sdist's digest in the cache.
   public static SdistFileListing read(String fileName, Digest content, DiskCacheStore store) {
-    MemberCollector members = new MemberCollector();
-    SdistReader.visitMembers(members, fileName, content, store);
-    return new SdistFileListing(members.files);
+    return store
+        .facts()
+        .get(
+            SdistFileListing.class,
+            List.of(ArchiveFileExtensions.genericSdistName(fileName), content),
+            () ->
+                new SdistFileListing(
+                    SdistReader.visit(fileName, content, store, MemberCollector::new).files));
   }
 
   /// Returns the SHA-256 of each file.
@@ -45,14 +51,19 @@ public record SdistFileListing(SortedMap<String, Member> files) {
   private static final class MemberCollector implements ArchiveMemberSink {
     private final SortedMap<String, Member> files = new TreeMap<>();
     private final SortedMap<String, TarMemberMetadata> headers = new TreeMap<>();
+    private final UnpackedArchive archive;
+
+    MemberCollector(UnpackedArchive archive) {
+      this.archive = archive;
+    }
 
     @Override
-    public void file(String path, boolean executable, InputStream content) throws IOException {
+    public void file(String path, boolean executable, InputStream content) {
       Optional<TarMemberMetadata> header = Optional.ofNullable(headers.get(path));
       files.put(
           path.substring(path.indexOf('/') + 1),
           new Member(
-              Digest.copyAndHash(content, OutputStream.nullOutputStream()).hash(),
+              archive.fingerprint(path).sha256(),
               header.map(metadata -> (int) (metadata.mode() & 0777)),
               header.flatMap(TarMemberMetadata::modifiedTime).map(Instant::getEpochSecond)));
     }

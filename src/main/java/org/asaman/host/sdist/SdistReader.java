@@ -2,7 +2,6 @@ package org.asaman.host.sdist;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.HashMap;
@@ -11,9 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.formats.archive.ArchiveLimits;
+import java.util.function.Function;
 import org.asaman.formats.archive.ArchiveMemberSink;
-import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
@@ -21,7 +19,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.host.cache.DiskCacheStore;
-import org.asaman.host.cache.ScratchFolder;
+import org.asaman.host.cache.UnpackedArchive;
 import org.asaman.host.process.OperatingSystem;
 import org.asaman.host.sdist.SourceTree.Entry;
 
@@ -31,21 +29,24 @@ import org.asaman.host.sdist.SourceTree.Entry;
 /// All files must be inside one top-level folder, such as `demo-1.0/`. That folder may have any
 /// name, and is stripped from the paths.
 public final class SdistReader implements ArchiveMemberSink {
-  /// Stores the content of an archive member and returns its digest.
+  /// Stores the content of an archive member.
   interface ContentWriter {
-    Digest write(String path, boolean executable, InputStream content) throws IOException;
+    void write(String path, boolean executable, InputStream content, Digest digest)
+        throws IOException;
   }
 
   /// The files of an sdist, and the order of their modification times.
   public record Contents(SourceTree tree, SourceFileTimes times) {}
 
+  private final UnpackedArchive archive;
   private final ContentWriter contentWriter;
   private final String displayName;
   private final SortedMap<String, Entry> entries = new TreeMap<>();
   private final Map<String, Instant> timesByArchivePath = new HashMap<>();
   private String topFolder = "";
 
-  private SdistReader(ContentWriter contentWriter, String displayName) {
+  private SdistReader(UnpackedArchive archive, ContentWriter contentWriter, String displayName) {
+    this.archive = archive;
     this.contentWriter = contentWriter;
     this.displayName = displayName;
   }
@@ -56,28 +57,43 @@ public final class SdistReader implements ArchiveMemberSink {
   /// @param displayName the archive's name in error messages
   public static SourceTree read(
       String fileName, String displayName, Digest content, DiskCacheStore store) {
-    SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
-    visitMembers(reader, fileName, displayName, content, store, isHostCaseSensitive());
-    return reader.buildTree();
+    return visit(
+            fileName,
+            displayName,
+            content,
+            store,
+            isHostCaseSensitive(),
+            archive -> new SdistReader(archive, storeIn(store), displayName))
+        .buildTree();
   }
 
   public static Contents readWithTimes(String fileName, Digest content, DiskCacheStore store) {
-    return readWithTimes(fileName, content, store, (_, _, file) -> store.put(file));
+    return readWithTimes(fileName, content, store, storeIn(store));
+  }
+
+  private static ContentWriter storeIn(DiskCacheStore store) {
+    return (_, _, file, digest) -> store.put(file, digest);
   }
 
   static Contents readWithTimes(
       String fileName, Digest content, DiskCacheStore store, ContentWriter contentWriter) {
-    SdistReader reader = new SdistReader(contentWriter, fileName);
-    visitMembers(reader, fileName, content, store);
+    SdistReader reader =
+        visit(
+            fileName, content, store, archive -> new SdistReader(archive, contentWriter, fileName));
     return new Contents(reader.buildTree(), reader.buildFileTimes());
   }
 
   /// Reads a cached Rust crate as a source tree. Accepts file names that differ only in case, such
   /// as `README` and `readme`, even on a case-insensitive file system.
   public static SourceTree readCrate(String displayName, Digest content, DiskCacheStore store) {
-    SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
-    visitMembers(reader, "crate.tar.gz", displayName, content, store, /* isCaseSensitive= */ true);
-    return reader.buildTree();
+    return visit(
+            "crate.tar.gz",
+            displayName,
+            content,
+            store,
+            /* isCaseSensitive= */ true,
+            archive -> new SdistReader(archive, storeIn(store), displayName))
+        .buildTree();
   }
 
   private SourceTree buildTree() {
@@ -100,25 +116,35 @@ public final class SdistReader implements ArchiveMemberSink {
   /// Passes each member of a cached archive to `sink`.
   public static void visitMembers(
       ArchiveMemberSink sink, String fileName, Digest content, DiskCacheStore store) {
-    visitMembers(sink, fileName, fileName, content, store, isHostCaseSensitive());
+    ArchiveMemberSink _ = visit(fileName, content, store, _ -> sink);
   }
 
-  private static void visitMembers(
-      ArchiveMemberSink sink,
+  /// Like [#visitMembers], for a sink that asks the archive for the hashes of its files.
+  static <S extends ArchiveMemberSink> S visit(
+      String fileName,
+      Digest content,
+      DiskCacheStore store,
+      Function<UnpackedArchive, S> createSink) {
+    return visit(fileName, fileName, content, store, isHostCaseSensitive(), createSink);
+  }
+
+  private static <S extends ArchiveMemberSink> S visit(
       String fileName,
       String displayName,
       Digest content,
       DiskCacheStore store,
-      boolean isCaseSensitive) {
-    try (ScratchFolder folder = store.createScratchFolder("sdist")) {
-      Path archive = folder.resolve(ArchiveFileExtensions.genericSdistName(fileName));
-      store.materialize(content, archive);
-      if (isCaseSensitive) {
-        SourceArchiveReader.readCaseSensitive(
-            archive.toString(), archive, ArchiveLimits.DEFAULT, sink);
-      } else {
-        SourceArchiveReader.read(archive, ArchiveLimits.DEFAULT, sink);
-      }
+      boolean isCaseSensitive,
+      Function<UnpackedArchive, S> createSink) {
+    try (UnpackedArchive archive =
+        store
+            .unpackedArchives()
+            .open(
+                ArchiveFileExtensions.genericSdistName(fileName),
+                store.verifiedPath(content),
+                isCaseSensitive)) {
+      S sink = createSink.apply(archive);
+      archive.visit(sink);
+      return sink;
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(String _, String member, String message, _)
           ? new AsamanException(new Problem.BadArchive(displayName, member, message), e)
@@ -144,7 +170,8 @@ public final class SdistReader implements ArchiveMemberSink {
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
     String relativePath = requireRelativePath(path);
-    Digest digest = contentWriter.write(relativePath, executable, content);
+    Digest digest = archive.fingerprint(path).digest();
+    contentWriter.write(relativePath, executable, content, digest);
     entries.put(relativePath, new Entry.File(digest, executable));
   }
 

@@ -1,6 +1,7 @@
 package org.asaman.host.sdist;
 
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -70,14 +71,15 @@ public record UncompressedSdistTarball(SourceTree files, SourceFileTimes times, 
     }
 
     @Override
-    public Digest write(String path, boolean executable, InputStream in) throws IOException {
-      byte[] content = in.readNBytes(MAX_FILE_BYTES + 1);
-      totalBytes += content.length;
-      if (content.length > MAX_FILE_BYTES
+    public void write(String path, boolean executable, InputStream in, Digest digest)
+        throws IOException {
+      totalBytes += digest.size();
+      if (digest.size() > MAX_FILE_BYTES
           || totalBytes > MAX_TOTAL_BYTES
           || path.endsWith("Cargo.toml")) {
         throw new CannotRepackException();
       }
+      byte[] content = in.readNBytes((int) digest.size());
       try {
         tar.writeFile(path, executable, content);
       } catch (IOException e) {
@@ -85,7 +87,9 @@ public record UncompressedSdistTarball(SourceTree files, SourceFileTimes times, 
         throw store.ioError(e);
       }
       writtenPaths.add(path);
-      return METADATA_FILES.contains(path) ? store.put(content) : Digest.of(content);
+      if (METADATA_FILES.contains(path)) {
+        store.put(new ByteArrayInputStream(content), digest);
+      }
     }
 
     void finish(SourceTree files) throws IOException {

@@ -18,6 +18,7 @@ import org.asaman.check.compare.filetree.FileContentClassifier;
 import org.asaman.check.compare.filetree.SdistFileTree;
 import org.asaman.check.compare.filetree.SdistOrWheelWithGitBlobIds;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.python.CythonOutput;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -121,15 +122,15 @@ record CythonGeneratedFileVerifier(
             .collect(Collectors.toSet());
     List<CythonJob> jobs = new ArrayList<>();
     if (releaseFiles.files() instanceof SdistFileTree sdist && !paths.isEmpty()) {
-      sdist.forEachFile((path, in) -> {
-        if (paths.contains(path)) {
-          byte[] head = in.readNBytes(CythonOutput.HEAD_BYTES);
-          boolean usesCythonize =
-              FileContentClassifier.decodeLatin1(head).contains("BEGIN: Cython Metadata");
-          CythonOutput.parseVersion(head)
-              .ifPresent(version -> jobs.add(new CythonJob(path, version, usesCythonize)));
-        }
-      });
+      for (String path : sdist.regularFiles().stream().filter(paths::contains).toList()) {
+        byte[] head =
+            ExceptionTranslator.read(
+                path, () -> sdist.openWhole(path), in -> in.readNBytes(CythonOutput.HEAD_BYTES));
+        boolean usesCythonize =
+            FileContentClassifier.decodeLatin1(head).contains("BEGIN: Cython Metadata");
+        CythonOutput.parseVersion(head)
+            .ifPresent(version -> jobs.add(new CythonJob(path, version, usesCythonize)));
+      }
     }
     return jobs;
   }

@@ -42,7 +42,7 @@ record FileChangesSinceLastReviewFinder(
       return result;
     }
     Map<VerificationFinding, VerificationFinding> replacements = new HashMap<>();
-    try (OpenArchives archives = new OpenArchives(fetcher.store(), /* extractsSdists= */ true)) {
+    try (OpenArchives archives = new OpenArchives(fetcher.store())) {
       Map<String, Optional<FileTree>> trees = new HashMap<>();
       Function<String, Optional<FileTree>> openArchive =
           filename ->

@@ -194,7 +194,7 @@ record WheelVerificationPipeline(
 
   private Map<WheelToVerify, WheelVerificationResult> compareWithSdist(List<WheelToVerify> wheels)
       throws InterruptedException {
-    try (OpenArchives archives = new OpenArchives(fetcher.store(), /* extractsSdists= */ false)) {
+    try (OpenArchives archives = new OpenArchives(fetcher.store())) {
       return quickCheck.check(wheels, archives);
     }
   }

@@ -86,15 +86,13 @@ public record BuiltWheelCheck(
       }
       boolean mayCompile =
           wheels.stream().anyMatch(wheel -> !WheelName.parse(wheel.filename()).isForAnyPlatform());
+      WheelContentsComparison listings = new WheelContentsComparison(built.get(), published.get());
       SortedMap<String, CodeOfBuild.File> code =
           new CodeOfBuild(source, engine.store(), mayCompile)
-              .find(
-                  planned.chosenWheel(),
-                  new WheelContentsComparison(built.get(), published.get()),
-                  () -> download(file.get()));
+              .find(planned.chosenWheel(), listings, () -> download(file.get()));
       return Stream.of(
               describeCode(planned, code),
-              describeMissedFiles(planned, findMissedFiles(planned, built.get(), published.get())))
+              describeMissedFiles(planned, findMissedFiles(planned, listings)))
           .flatMap(Optional::stream)
           .toList();
     } catch (AsamanException e) {
@@ -182,9 +180,8 @@ public record BuiltWheelCheck(
             withOnlyBinaryHint(message, planned)));
   }
 
-  private List<String> findMissedFiles(
-      PlannedWheel planned, WheelContents built, WheelContents published) {
-    List<String> paths = new MissedFiles(built, published).list();
+  private List<String> findMissedFiles(PlannedWheel planned, WheelContentsComparison listings) {
+    List<String> paths = new MissedFiles(listings).list();
     if (paths.isEmpty()) {
       return paths;
     }

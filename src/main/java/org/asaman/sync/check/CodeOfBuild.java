@@ -19,6 +19,7 @@ import org.asaman.check.compare.filetree.FileTree;
 import org.asaman.check.compare.filetree.FileTreeWithRenamedPaths;
 import org.asaman.check.compare.filetree.WheelFileTree;
 import org.asaman.check.rules.AllowGeneratedVersionFileRule;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.FileKind;
@@ -27,6 +28,7 @@ import org.asaman.formats.wheel.WheelContentsComparison;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.cache.FactCache;
 import org.asaman.sync.read.WheelFile;
 
 /// Finds the code in a built wheel that only its build can have put there: a file that the
@@ -46,27 +48,58 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
   /// @param newLines its first lines that the published wheel's copy lacks, to show in the report
   record File(String sha256, List<String> newLines) {}
 
+  private record Suspects(Set<String> members) {}
+
+  private record Found(SortedMap<String, File> files) {}
+
   /// Returns each such file by its installed path.
   ///
-  /// @param publishedFile downloads the published wheel, which few comparisons need
+  /// @param publishedFile downloads the published wheel into the cache, which few comparisons need
   SortedMap<String, File> find(
       WheelFile wheel, WheelContentsComparison listings, Supplier<Path> publishedFile) {
-    try (WheelFileTree archive = new WheelFileTree(wheel.fileName(), wheel.file());
-        WheelSourceFiles sources = new WheelSourceFiles(source, store)) {
+    // Git may replace a wheel in the project at any time.
+    FactCache facts = store.has(wheel.digest()) ? store.facts() : FactCache.NONE;
+    Supplier<WheelFileTree> opener =
+        () -> new WheelFileTree(wheel.fileName(), wheel.preferBlob(store), store);
+    List<?> inputs =
+        List.of(
+            wheel.fileName(),
+            wheel.digest(),
+            WheelSourceFiles.identify(source),
+            mayCompile,
+            Digest.ofUtf8(String.join("\0", listings.changedFiles().keySet())));
+    try (WheelSourceFiles sources = new WheelSourceFiles(source, store)) {
+      Set<String> suspects =
+          facts
+              .get(Suspects.class, inputs, () -> findSuspects(opener, listings, sources))
+              .members();
+      if (suspects.isEmpty()) {
+        return new TreeMap<>();
+      }
+      Path published = publishedFile.get();
+      return facts
+          .get(
+              Found.class,
+              List.of(inputs, store.identify(published).orElseThrow()),
+              () -> new Found(compare(suspects, wheel.name(), opener, published, sources)))
+          .files();
+    }
+  }
+
+  private Suspects findSuspects(
+      Supplier<WheelFileTree> opener, WheelContentsComparison listings, WheelSourceFiles sources) {
+    try (WheelFileTree archive = opener.get()) {
       boolean compiles =
           mayCompile
               || sources.fileNames().stream().anyMatch(NATIVE_SOURCE_PATTERN.asMatchPredicate());
       // The listings have only checksums, which a build tool could keep as they are.
-      Set<String> suspects =
+      return new Suspects(
           archive.paths().stream()
               .filter(member -> isCode(member, compiles))
               .filter(member ->
                   listings.changedFiles().containsKey(member)
                       || sources.findOriginals(member, archive).isEmpty())
-              .collect(Collectors.toSet());
-      return suspects.isEmpty()
-          ? new TreeMap<>()
-          : compare(suspects, wheel.name(), archive, publishedFile.get(), sources);
+              .collect(Collectors.toSet()));
     }
   }
 
@@ -82,10 +115,12 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
   private SortedMap<String, File> compare(
       Set<String> suspects,
       WheelName name,
-      WheelFileTree archive,
+      Supplier<WheelFileTree> opener,
       Path publishedFile,
       WheelSourceFiles sources) {
-    try (WheelFileTree publishedArchive = new WheelFileTree("the published wheel", publishedFile)) {
+    try (WheelFileTree archive = opener.get();
+        WheelFileTree publishedArchive =
+            new WheelFileTree("the published wheel", publishedFile, store)) {
       FileTreeWithRenamedPaths published = ComparedWheel.layOut(publishedArchive, source.release());
       ComparedWheel built =
           ComparedWheel.of(

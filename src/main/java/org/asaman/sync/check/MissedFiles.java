@@ -11,21 +11,20 @@ import org.asaman.host.sdist.AuxiliaryFiles;
 
 /// Decides which files of the published wheel a user would miss in the built wheel: its modules and
 /// data, apart from tests, documents and optional compiled speed-ups.
-record MissedFiles(WheelContents built, WheelContents published) {
+record MissedFiles(WheelContentsComparison listings) {
   /// Returns the sorted paths of those files, as they would be installed.
   List<String> list() {
-    boolean isPure = !built.hasMachineCode();
-    Set<String> builtPaths = installedPaths(built);
-    return new WheelContentsComparison(built, published)
-        .missingFiles().stream()
-            .map(WheelDifference::displayPath)
-            .filter(path ->
-                !isTest(path)
-                    && !isDocument(path)
-                    && !isForOtherTools(path)
-                    && !isSpeedUp(path, isPure, builtPaths))
-            .sorted()
-            .toList();
+    boolean isPure = !listings.built().hasMachineCode();
+    Set<String> builtPaths = installedPaths(listings.built());
+    return listings.missingFiles().stream()
+        .map(WheelDifference::displayPath)
+        .filter(path ->
+            !isTest(path)
+                && !isDocument(path)
+                && !isForOtherTools(path)
+                && !isSpeedUp(path, isPure, builtPaths))
+        .sorted()
+        .toList();
   }
 
   static Set<String> installedPaths(WheelContents wheel) {
@@ -42,7 +41,7 @@ record MissedFiles(WheelContents built, WheelContents published) {
       return TestFiles.hasTestSuiteName(path) || TestFiles.isInTestSuiteDirectory(path);
     }
     String directory = path.substring(0, start) + "/test/";
-    return published.files().keySet().stream()
+    return listings.published().files().keySet().stream()
         .anyMatch(other -> other.contains(directory) && TestFiles.hasTestSuiteName(other));
   }
 

@@ -66,7 +66,7 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
     Optional<List<WheelDifference>> contentDifferences =
         publishedFile.flatMap(file ->
             ExceptionTranslator.tryGet(
-                () -> compareArchives(built, builtFile, file, lostPackages)));
+                () -> findDifferences(built, builtFile, file, lostPackages)));
     differences.addAll(
         contentDifferences.orElseGet(() -> compareListings(built, listings, lostPackages)));
     listings
@@ -120,11 +120,37 @@ final class PublishedWheelCheck implements WheelCheck<NewWheel> {
         .collect(Collectors.toSet());
   }
 
+  private record Differences(List<WheelDifference> list) {}
+
+  private List<WheelDifference> findDifferences(
+      BuiltWheel wheel, Path builtFile, Path publishedFile, Set<ProjectName> lostPackages) {
+    List<?> inputs =
+        List.of(
+            wheel.fileName(),
+            wheel.digest(),
+            wheel.release(),
+            wheel.pure(),
+            wheel.prebuiltBinaries(),
+            context.store().identify(publishedFile).orElseThrow(),
+            WheelSourceFiles.identify(wheel.source()),
+            lostPackages);
+    return context
+        .store()
+        .facts()
+        .get(
+            Differences.class,
+            inputs,
+            () -> new Differences(compareArchives(wheel, builtFile, publishedFile, lostPackages)))
+        .list();
+  }
+
   private List<WheelDifference> compareArchives(
       BuiltWheel wheel, Path builtFile, Path publishedFile, Set<ProjectName> lostPackages) {
     WheelName name = WheelName.parse(wheel.fileName());
-    try (WheelFileTree publishedArchive = new WheelFileTree("the published wheel", publishedFile);
-        WheelFileTree builtArchive = new WheelFileTree(wheel.fileName(), builtFile);
+    try (WheelFileTree publishedArchive =
+            new WheelFileTree("the published wheel", publishedFile, context.store());
+        WheelFileTree builtArchive =
+            new WheelFileTree(wheel.fileName(), builtFile, context.store());
         WheelSourceFiles source = new WheelSourceFiles(wheel.source(), context.store())) {
       FileTreeWithRenamedPaths publishedFiles =
           ComparedWheel.layOut(publishedArchive, wheel.release());

@@ -42,6 +42,16 @@ final class WheelSourceFiles implements AutoCloseable {
     this.store = store;
   }
 
+  /// Returns all that the files of a source depend on, for the key of a cached fact.
+  static List<?> identify(SourcePackage source) {
+    return List.of(
+        source.release(),
+        source.sdist().fileName(),
+        source.sdist().digest(),
+        source.tree(),
+        source.config().changesSource());
+  }
+
   /// Returns the build settings of the sdist, without the user's patches.
   StaticallyAnalyzedProject project() {
     return project.get();

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.asaman.check.compare.filetree.WheelFileTree;
 import org.asaman.check.venv.WheelFileHashes;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.digest.Digest;
@@ -53,9 +54,13 @@ public final class WheelHasher implements AutoCloseable {
     if (cached.isPresent()) {
       return WheelFileHashes.parse(wheel.file(), cached.get());
     }
-    WheelFileHashes hashes = WheelFileHashes.read(wheel.release(), wheel.file());
+    Path file = wheel.preferBlob(store);
+    WheelFileHashes hashes =
+        WheelFileHashes.read(
+            wheel.release(), wheel.file(), new WheelFileTree(wheel.fileName(), file, store));
     // If git has replaced the wheel meanwhile, these hashes belong to another key.
-    if (WheelWithBuildRecord.hashWheel(wheel.file()).equals(wheel.digest())) {
+    if (store.identify(file).isPresent()
+        || WheelWithBuildRecord.hashWheel(file).equals(wheel.digest())) {
       store.putValue(key, hashes.serialize());
     }
     return hashes;

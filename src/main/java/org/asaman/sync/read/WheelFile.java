@@ -121,6 +121,11 @@ public record WheelFile(
         AvailableWheelInventory.hasRecord(file));
   }
 
+  /// Returns the cache's copy if there is one, because facts about that are kept.
+  public Path preferBlob(DiskCacheStore store) {
+    return store.has(digest) ? store.verifiedPath(digest) : file;
+  }
+
   public WheelName name() {
     return WheelName.parse(fileName());
   }

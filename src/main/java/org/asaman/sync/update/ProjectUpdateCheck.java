@@ -167,7 +167,7 @@ public record ProjectUpdateCheck(
         updates.add(
             new PackageUpdate(
                 wheel.name(),
-                wheel.file(),
+                wheel.preferBlob(engine.store()),
                 planned.entry().isPresent() ? WheelOrigin.BUILT : WheelOrigin.PUBLISHED,
                 source,
                 planned.line().allHashes(),

@@ -30,6 +30,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.concurrent.ComputeOnceMap;
 import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.git.GitRunner;
 import org.asaman.host.git.LocalGitRevision;
@@ -58,6 +59,9 @@ public final class SyncRevision {
   private final ProjectSnapshot snapshot;
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
+  private final ComputeOnceMap<String, List<LocalGitRevision>> changesByText =
+      new ComputeOnceMap<>();
+  private final ComputeOnceMap<String, SyncRevision> revisionsByCommit = new ComputeOnceMap<>();
   private final Supplier<List<RequirementLine>> lines = new Lazy<>(this::readLines);
   private final Supplier<Optional<MultiTargetBuildLock>> lock = new Lazy<>(this::readLock);
 
@@ -268,12 +272,17 @@ public final class SyncRevision {
   /// Returns the last two commits that added or removed a line containing `text` in the verified
   /// file. Two are needed because the latest one may have removed the line.
   private Stream<SyncRevision> findChanges(String text, DiskCacheStore store) {
-    return git().findLastChanges(snapshot.root().relativize(verifiedFile()), text, 2).stream()
+    return changesByText
+        .get(text, () -> git().findLastChanges(snapshot.root().relativize(verifiedFile()), text, 2))
+        .stream()
         .map(commit -> extract(commit, store));
   }
 
   private SyncRevision extract(LocalGitRevision commit, DiskCacheStore store) {
-    return new SyncRevision(snapshot.at(commit, store), request);
+    return commit.commit().equals(git().commit())
+        ? this
+        : revisionsByCommit.get(
+            commit.commit(), () -> new SyncRevision(snapshot.at(commit, store), request));
   }
 
   /// Extracts a release's wheels from this commit, and returns those whose hashes `release` lists.

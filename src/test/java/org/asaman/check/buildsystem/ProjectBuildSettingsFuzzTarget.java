@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.asaman.check.buildsystem.metadata.DeclaredProjectMetadata;
 import org.asaman.check.buildsystem.metadata.DeclaredRequirement;
 import org.asaman.check.buildsystem.metadata.RequirementSetComparer;
-import org.asaman.check.compare.filetree.FileContentFingerprint;
 import org.asaman.check.compare.filetree.FileTree;
+import org.asaman.formats.digest.FileContentFingerprint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 

@@ -28,6 +28,7 @@ import org.asaman.gate.facts.VerificationFinding;
 import org.asaman.gate.facts.VerificationFindingDetail.NewBehavior;
 import org.asaman.gate.facts.VerificationFindingDetail.SourceLine;
 import org.asaman.gate.facts.VerificationMessageFormatter;
+import org.asaman.host.cache.FactCache;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -217,7 +218,12 @@ final class TripwireTest {
       })
   void passesCodeThatNoImportRuns(String release) {
     assertThat(
-            new Tripwire(RELEASE, open(release), () -> fail("opened the old release"), _ -> false)
+            new Tripwire(
+                    RELEASE,
+                    open(release),
+                    () -> fail("opened the old release"),
+                    _ -> false,
+                    FactCache.NONE)
                 .findStops(NOTHING))
         .isEmpty();
   }
@@ -584,11 +590,12 @@ final class TripwireTest {
         path ->
             oldFiles.hasFile(path)
                 && files.hasFile(path)
-                && oldFiles.fingerprint(path).equals(files.fingerprint(path)));
+                && oldFiles.fingerprint(path).equals(files.fingerprint(path)),
+        FactCache.NONE);
   }
 
   private Tripwire withoutOldRelease(String release) {
-    return new Tripwire(RELEASE, open(release), Optional::empty, _ -> false);
+    return new Tripwire(RELEASE, open(release), Optional::empty, _ -> false, FactCache.NONE);
   }
 
   private FileTree open(String release) {

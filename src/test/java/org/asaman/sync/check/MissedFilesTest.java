@@ -42,7 +42,10 @@ final class MissedFilesTest {
     List<String> published = Stream.concat(built.stream(), Stream.of(path)).toList();
 
     assertThat(
-            new MissedFiles(WheelContents.ofPaths(built), WheelContents.ofPaths(published)).list())
+            new MissedFiles(
+                    new org.asaman.formats.wheel.WheelContentsComparison(
+                        WheelContents.ofPaths(built), WheelContents.ofPaths(published)))
+                .list())
         .isEqualTo(isMissed ? List.of(path) : List.of());
   }
 }

@@ -53,7 +53,7 @@ public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index
     }
     Digest digest = FileDependentResultCache.put(path, store);
     if (!hashes.isEmpty()) {
-      FileHasher.verify(path.toString(), store, digest, hashes);
+      FileHasher.verify(path.toString(), store.verifiedPath(digest), hashes);
     }
     return digest;
   }
@@ -85,7 +85,7 @@ public record DistributionFetcher(DiskCacheStore store, PackageIndexClient index
                 project.isPresent()
                     ? index.downloadPinned(project.get(), file, store)
                     : index.download(file, file.hashes(), store));
-    FileHasher.verify(file.filename(), store, digest, hashes);
+    FileHasher.verify(file.filename(), store.verifiedPath(digest), hashes);
     return digest;
   }
 }

@@ -5,9 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.asaman.build.buildenv.BuildEnvironmentVariables;
+import org.asaman.build.steps.wheel.BuiltWheel;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
+import org.asaman.host.cache.DiskCacheStore;
 
 /// Finds the text files of a wheel that point into its build directory, which is gone after the
 /// build. It reads the first 4 MiB of each file.
@@ -21,6 +24,20 @@ final class BuildPathFinder {
   private static final Pattern COMMENT_PATTERN = Pattern.compile("\\s*+(#(?!!)|//|/?\\*)");
 
   private BuildPathFinder() {}
+
+  private record Mentions(List<String> paths) {}
+
+  /// Returns the paths of the files that mention the directory in which the wheel was built.
+  static List<String> findIn(BuiltWheel wheel, DiskCacheStore store) {
+    String directory = BuildEnvironmentVariables.buildDirectory(wheel.release());
+    return store
+        .facts()
+        .get(
+            Mentions.class,
+            List.of(wheel.digest(), directory),
+            () -> new Mentions(findIn(store.verifiedPath(wheel.digest()), directory)))
+        .paths();
+  }
 
   /// Returns the paths of the files that have `directory` outside a comment line.
   static List<String> findIn(Path wheel, String directory) {

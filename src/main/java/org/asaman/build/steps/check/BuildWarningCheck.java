@@ -115,8 +115,7 @@ public record BuildWarningCheck(NewWheelChecker.Context context) implements Whee
 
   private Optional<Message> findBuildPathWarning(BuiltWheel wheel) {
     String directory = BuildEnvironmentVariables.buildDirectory(wheel.release());
-    List<String> files =
-        BuildPathFinder.findIn(context.store().verifiedPath(wheel.digest()), directory);
+    List<String> files = BuildPathFinder.findIn(wheel, context.store());
     if (files.isEmpty()) {
       return Optional.empty();
     }

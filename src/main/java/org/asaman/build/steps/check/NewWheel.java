@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.build.buildenv.BuildEnvironmentVariables;
 import org.asaman.build.steps.loadtest.UntestedCode;
 import org.asaman.build.steps.scheduler.WheelCheckResults;
 import org.asaman.build.steps.wheel.BuiltWheel;
@@ -86,10 +85,7 @@ public final class NewWheel {
             .collect(Collectors.toCollection(HashSet::new));
     if (built.pure()) {
       // A module that names the build directory may fail to import, as that directory is gone.
-      BuildPathFinder.findIn(
-              context.store().verifiedPath(built.digest()),
-              BuildEnvironmentVariables.buildDirectory(built.release()))
-          .stream()
+      BuildPathFinder.findIn(built, context.store()).stream()
           .filter(path -> path.endsWith(".py"))
           .forEach(changedModules::add);
     }

@@ -93,7 +93,8 @@ record GitDependencyArchiver(
     Digest archive = archivedCommit.archive();
     request
         .lockedSdist()
-        .ifPresent(file -> FileHasher.verify(file.filename(), store, archive, file.hashes()));
+        .ifPresent(
+            file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
     return readArchive(Kind.COMMIT, archivedCommit);
   }
 

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.asaman.formats.digest.FileContentFingerprint;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -168,7 +169,9 @@ public final class DiskFileTree implements FileTree {
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    return fingerprintCache.computeIfAbsent(path, _ -> HASHER.get().computeFingerprint(this, path));
+    return fingerprintCache.computeIfAbsent(
+        path,
+        _ -> ExceptionTranslator.read(path, () -> open(path), HASHER.get()::computeFingerprint));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedSet;
+import org.asaman.formats.digest.FileContentFingerprint;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.MachineCode;
 

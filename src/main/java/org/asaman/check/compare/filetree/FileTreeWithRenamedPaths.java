@@ -7,6 +7,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.asaman.formats.digest.FileContentFingerprint;
 
 /// A view of another [FileTree] in which the files have different paths, such as a wheel's files at
 /// their install paths.

@@ -16,14 +16,10 @@ public final class OpenArchives implements AutoCloseable {
   private record Key(String fileName, Path file) {}
 
   private final DiskCacheStore store;
-  private final boolean extractsSdists;
   private final Map<Key, SdistOrWheelWithGitBlobIds> archives = new LinkedHashMap<>();
 
-  /// @param extractsSdists true to extract each sdist while opening it. That saves a second pass if
-  ///   a check computes the git blob ID of every file
-  public OpenArchives(DiskCacheStore store, boolean extractsSdists) {
+  public OpenArchives(DiskCacheStore store) {
     this.store = store;
-    this.extractsSdists = extractsSdists;
   }
 
   /// Opens a file from the cache. Checks its hash, unless it is already open.
@@ -37,8 +33,7 @@ public final class OpenArchives implements AutoCloseable {
 
   private SdistOrWheelWithGitBlobIds open(Key key, Supplier<Path> file) {
     return archives.computeIfAbsent(
-        key,
-        _ -> SdistOrWheelWithGitBlobIds.read(key.fileName(), file.get(), store, extractsSdists));
+        key, _ -> SdistOrWheelWithGitBlobIds.read(key.fileName(), file.get(), store));
   }
 
   /// Closes all but a few wheels, because a release can have a hundred. Call this when no wheel is

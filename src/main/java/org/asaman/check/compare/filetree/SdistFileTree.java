@@ -1,18 +1,13 @@
 package org.asaman.check.compare.filetree;
 
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
-import java.io.SequenceInputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,198 +18,155 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import org.apache.commons.io.input.BoundedInputStream;
-import org.apache.commons.io.input.TeeInputStream;
-import org.apache.commons.io.output.CountingOutputStream;
-import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.archive.ArchiveMemberSink;
-import org.asaman.formats.archive.SourceArchiveReader;
+import org.asaman.formats.digest.FileContentFingerprint;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.cache.UnpackedArchive;
 import org.jspecify.annotations.Nullable;
 
 /// The files of an sdist, with paths relative to its top-level directory and with links resolved.
 ///
-/// Small configuration files are cached in memory. Other files are extracted on demand, so the
-/// archive must stay on disk until this tree is closed.
+/// The list of files and the small configuration files are cached as a fact. The archive is
+/// unpacked when another file is read, so it must stay on disk until this tree is closed.
 public final class SdistFileTree implements FileTree, AutoCloseable {
-  private static final int MAX_TOTAL_CACHED_BYTES = 8 << 20;
-  private static final int MAX_CACHED_FILE_BYTES = 512 << 10;
+  private static final int MAX_TOTAL_CACHED_BYTES = 512 << 10;
+  private static final int MAX_CACHED_FILE_BYTES = 128 << 10;
   private static final int MAX_LINKED_FILES = 100_000;
+
+  /// @param files the regular files, in the order of the archive
+  /// @param smallFiles the content of the files that most checks read, by SHA-256
+  private record Index(
+      String rootDirectory,
+      LinkedHashMap<String, FileContentFingerprint> files,
+      Map<String, String> linkTargets,
+      Set<String> executablePaths,
+      Set<String> symbolicLinks,
+      Set<String> directories,
+      Map<String, byte[]> smallFiles) {}
 
   private final String fileName;
   private final Path archive;
-  private final DiskCacheStore tempFileStore;
-  private final Map<String, String> linkTargets = new TreeMap<>();
-  private final NavigableMap<String, FileContentFingerprint> fingerprintsByPath = new TreeMap<>();
-  private final Map<FileContentFingerprint, byte[]> contentCache = new HashMap<>();
-  private final Map<FileContentFingerprint, Long> tempFileOffsets = new HashMap<>();
-  private final FileContentFingerprint.Hasher hasher = new FileContentFingerprint.Hasher();
-  private final Set<String> executablePaths = new HashSet<>();
-  private final Set<String> symbolicLinks = new HashSet<>();
-  private final Set<String> directories = new HashSet<>();
-  private long cachedByteCount;
-  private @Nullable Path tempDirectory;
+  private final DiskCacheStore store;
+  private final Index index;
+  private final Map<String, String> linkTargets;
+  private final NavigableMap<String, FileContentFingerprint> fingerprintsByPath;
+  private final Map<FileContentFingerprint, String> membersByContent = new HashMap<>();
+  private final Set<String> executablePaths;
+  private @Nullable UnpackedArchive unpacked;
 
-  private SdistFileTree(String fileName, Path archive, DiskCacheStore tempFileStore) {
+  private SdistFileTree(String fileName, Path archive, DiskCacheStore store) {
     this.fileName = fileName;
     this.archive = archive;
-    this.tempFileStore = tempFileStore;
-  }
-
-  /// Opens an sdist and hashes all of its files in a single pass.
-  ///
-  /// @throws AsamanException if the archive is malformed or too large
-  public static SdistFileTree read(String fileName, Path archive, DiskCacheStore tempFileStore) {
-    SdistFileTree sdist = new SdistFileTree(fileName, archive, tempFileStore);
-    sdist.addLinks(sdist.forEachFile(sdist::indexFile));
-    return sdist;
-  }
-
-  /// Like [#read], but also extracts every file to a temporary file. This saves a second pass over
-  /// the archive if the caller will read all files.
-  static SdistFileTree extract(String fileName, Path archive, DiskCacheStore tempFileStore) {
-    SdistFileTree sdist = new SdistFileTree(fileName, archive, tempFileStore);
-    try (CountingOutputStream out = sdist.createTempFile()) {
-      sdist.addLinks(
-          sdist.forEachFile((path, in) -> {
-            long offset = out.getByteCount();
-            sdist.indexFile(path, new TeeInputStream(in, out));
-            sdist.tempFileOffsets.putIfAbsent(sdist.fingerprint(path), offset);
-          }));
-      return sdist;
-    } catch (IOException e) {
-      sdist.close();
-      throw tempFileStore.ioError(e);
-    } catch (RuntimeException e) {
-      sdist.close();
-      throw e;
-    }
-  }
-
-  private void addLinks(Map<String, String> targets) {
-    linkTargets.putAll(targets);
+    this.store = store;
+    index =
+        store
+            .identify(archive)
+            .map(hash ->
+                store
+                    .facts()
+                    .get(
+                        Index.class,
+                        List.of(ArchiveFileExtensions.genericSdistName(fileName), hash),
+                        () -> readIndex(fileName, archive, store)))
+            .orElseGet(() -> readIndex(fileName, archive, store));
+    linkTargets = new TreeMap<>(index.linkTargets());
+    fingerprintsByPath = new TreeMap<>(index.files());
+    executablePaths = new HashSet<>(index.executablePaths());
+    index
+        .files()
+        .forEach((path, content) -> membersByContent.put(content, index.rootDirectory() + path));
     expandLinks();
     expandLinks(); // The second call resolves links that point to other links.
   }
 
-  private CountingOutputStream createTempFile() throws IOException {
-    tempDirectory = tempFileStore.createTempFolder("sdist");
-    return new CountingOutputStream(
-        new BufferedOutputStream(Files.newOutputStream(tempDirectory.resolve("content")), 1 << 16));
+  /// Opens an sdist.
+  ///
+  /// @throws AsamanException if the archive is malformed or too large
+  public static SdistFileTree read(String fileName, Path archive, DiskCacheStore store) {
+    return new SdistFileTree(fileName, archive, store);
   }
 
-  /// Opens the file at `path`, without a size limit. Works only on a tree created by [#extract].
-  InputStream openExtracted(String path) throws IOException {
-    FileContentFingerprint fingerprint = fingerprint(path);
-    return BoundedInputStream.builder()
-        .setInputStream(
-            Channels.newInputStream(
-                FileChannel.open(extractToTempFileOnce())
-                    .position(Objects.requireNonNull(tempFileOffsets.get(fingerprint)))))
-        .setMaxCount(fingerprint.size())
-        .get();
-  }
-
-  /// Reads one file from an sdist, without hashing the other files. Returns empty if the file does
-  /// not exist, is a link or is larger than [#MAX_CONTENT_BYTES].
-  public static Optional<byte[]> readFile(
-      String fileName, Path archive, DiskCacheStore tempFileStore, String wantedPath) {
-    AtomicReference<byte[]> content = new AtomicReference<>();
-    Map<String, String> links =
-        new SdistFileTree(fileName, archive, tempFileStore)
-            .forEachFile((path, in) -> {
-              if (path.equals(wantedPath)) {
-                content.set(in.readNBytes(MAX_CONTENT_BYTES + 1));
-              }
-            });
-    return Optional.ofNullable(content.get())
-        .filter(bytes -> bytes.length <= MAX_CONTENT_BYTES && !links.containsKey(wantedPath));
-  }
-
-  /// Returns a map from each symlink or hard link to its target. Both paths are relative to the
-  /// sdist's top-level directory.
-  public Map<String, String> linkTargets() {
-    return Collections.unmodifiableMap(linkTargets);
-  }
-
-  @Override
-  public NavigableSet<String> paths() {
-    return fingerprintsByPath.navigableKeySet();
-  }
-
-  @Override
-  public FileContentFingerprint fingerprint(String path) {
-    return Objects.requireNonNull(fingerprintsByPath.get(path), path);
-  }
-
-  @Override
-  public Optional<byte[]> readBytes(String path, int maxBytes) {
-    FileContentFingerprint fingerprint = fingerprintsByPath.get(path);
-    if (fingerprint == null || fingerprint.size() > Math.min(maxBytes, MAX_CONTENT_BYTES)) {
-      return Optional.empty();
-    }
-    if (contentCache.containsKey(fingerprint)) {
-      return Optional.of(contentCache.get(fingerprint));
-    }
-    try (RandomAccessFile in = new RandomAccessFile(extractToTempFileOnce().toFile(), "r")) {
-      byte[] content = new byte[(int) fingerprint.size()];
-      in.seek(Objects.requireNonNull(tempFileOffsets.get(fingerprint)));
-      in.readFully(content);
-      return Optional.of(content);
+  private static Index readIndex(String fileName, Path file, DiskCacheStore store) {
+    try (UnpackedArchive archive =
+        store.unpackedArchives().open(fileName, file, /* isCaseSensitive= */ true)) {
+      Indexer indexer = new Indexer(fileName, archive);
+      archive.visit(indexer);
+      return new Index(
+          indexer.rootDirectory,
+          indexer.files,
+          indexer.linkTargets,
+          indexer.executablePaths,
+          indexer.symbolicLinks,
+          indexer.directories,
+          indexer.smallFiles);
     } catch (IOException e) {
-      throw tempFileStore.ioError(e);
+      throw store.ioError(e);
     }
   }
 
-  @Override
-  public boolean isExecutable(String path) {
-    return executablePaths.contains(path);
-  }
+  private static final class Indexer implements ArchiveMemberSink {
+    private final String fileName;
+    private final UnpackedArchive archive;
+    private final LinkedHashMap<String, FileContentFingerprint> files = new LinkedHashMap<>();
+    private final Map<String, String> linkTargets = new HashMap<>();
+    private final Set<String> executablePaths = new HashSet<>();
+    private final Set<String> symbolicLinks = new HashSet<>();
+    private final Set<String> directories = new HashSet<>();
+    private final Map<String, byte[]> smallFiles = new HashMap<>();
+    private String rootDirectory = "";
+    private long cachedBytes;
 
-  @Override
-  public boolean isSymlink(String path) {
-    return symbolicLinks.contains(path);
-  }
+    Indexer(String fileName, UnpackedArchive archive) {
+      this.fileName = fileName;
+      this.archive = archive;
+    }
 
-  @Override
-  public SortedSet<String> emptyDirectories() {
-    return directories.stream()
-        .filter(directory -> !hasDirectory(directory))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
+    @Override
+    public void directory(String path) {
+      directories.add(ArchiveMemberPaths.toDirectoryPath((path + "/").split("/", 2)[1]));
+    }
 
-  private Path extractToTempFileOnce() throws IOException {
-    if (tempDirectory == null) {
-      try (CountingOutputStream out = createTempFile()) {
-        forEachFile((path, in) -> {
-          FileContentFingerprint fingerprint = fingerprint(path);
-          if (fingerprint.size() <= MAX_CONTENT_BYTES
-              && tempFileOffsets.putIfAbsent(fingerprint, out.getByteCount()) == null) {
-            in.transferTo(out);
-          }
-        });
+    @Override
+    public void file(String member, boolean executable, InputStream content) throws IOException {
+      String path = stripRootDirectory(member);
+      FileContentFingerprint fingerprint = archive.fingerprint(member);
+      files.put(path, fingerprint);
+      if (executable) {
+        executablePaths.add(path);
+      }
+      if (fingerprint.size() <= MAX_CACHED_FILE_BYTES
+          && cachedBytes < MAX_TOTAL_CACHED_BYTES
+          && isLikelyToBeRead(path)
+          && smallFiles.put(fingerprint.sha256(), content.readAllBytes()) == null) {
+        cachedBytes += fingerprint.size();
       }
     }
-    return Objects.requireNonNull(tempDirectory).resolve("content");
-  }
 
-  private void indexFile(String path, InputStream in) throws IOException {
-    if (cachedByteCount > MAX_TOTAL_CACHED_BYTES || !isLikelyToBeRead(path)) {
-      fingerprintsByPath.put(path, hasher.computeFingerprint(in));
-      return;
+    @Override
+    public void symlink(String path, String target) {
+      String link = stripRootDirectory(path);
+      symbolicLinks.add(link);
+      linkTargets.put(
+          link, ArchiveMemberPaths.normalize(ArchiveMemberPaths.parentDirectory(link) + target));
     }
-    byte[] firstBytes = in.readNBytes(MAX_CACHED_FILE_BYTES);
-    FileContentFingerprint fingerprint =
-        hasher.computeFingerprint(
-            new SequenceInputStream(new ByteArrayInputStream(firstBytes), in));
-    fingerprintsByPath.put(path, fingerprint);
-    if (fingerprint.size() == firstBytes.length) {
-      contentCache.put(fingerprint, firstBytes);
-      cachedByteCount += firstBytes.length;
+
+    @Override
+    public void hardLink(String path, String targetPath) {
+      linkTargets.put(stripRootDirectory(path), stripRootDirectory(targetPath));
+    }
+
+    private String stripRootDirectory(String path) {
+      if (rootDirectory.isEmpty()) {
+        rootDirectory = ArchiveMemberPaths.topLevelDirectory(path);
+      }
+      if (rootDirectory.isEmpty() || !path.startsWith(rootDirectory)) {
+        throw AsamanException.badArchive(fileName, path, "is outside the top folder of the source");
+      }
+      return path.substring(rootDirectory.length());
     }
   }
 
@@ -252,69 +204,76 @@ public final class SdistFileTree implements FileTree, AutoCloseable {
     }
   }
 
-  /// A callback that receives the path and content of each regular file in an sdist.
-  public interface FileContentConsumer {
-    void accept(String path, InputStream content) throws IOException;
+  /// Opens the file at `path`, without a size limit.
+  public InputStream openWhole(String path) throws IOException {
+    byte[] content = index.smallFiles().get(fingerprint(path).sha256());
+    return content != null
+        ? new ByteArrayInputStream(content)
+        : unpack().open(Objects.requireNonNull(membersByContent.get(fingerprint(path))));
   }
 
-  /// Passes each regular file in the sdist to `consumer`.
-  ///
-  /// @return the symlinks and hard links that were skipped, each mapped to its target path
-  public Map<String, String> forEachFile(FileContentConsumer consumer) {
-    Map<String, String> targetsByLinkPath = new TreeMap<>();
-    SourceArchiveReader.readCaseSensitive(
-        fileName,
-        archive,
-        ArchiveLimits.DEFAULT,
-        new ArchiveMemberSink() {
-          private String rootDirectory = "";
+  private synchronized UnpackedArchive unpack() {
+    if (unpacked == null) {
+      unpacked = store.unpackedArchives().open(fileName, archive, /* isCaseSensitive= */ true);
+    }
+    return unpacked;
+  }
 
-          @Override
-          public void directory(String path) {
-            directories.add(ArchiveMemberPaths.toDirectoryPath((path + "/").split("/", 2)[1]));
-          }
+  /// Returns the paths of the files that are no links, in the order of the archive.
+  public Set<String> regularFiles() {
+    return Collections.unmodifiableSet(index.files().keySet());
+  }
 
-          @Override
-          public void file(String path, boolean executable, InputStream content)
-              throws IOException {
-            if (executable) {
-              executablePaths.add(stripRootDirectory(path));
-            }
-            consumer.accept(stripRootDirectory(path), content);
-          }
-
-          @Override
-          public void symlink(String path, String target) {
-            String link = stripRootDirectory(path);
-            symbolicLinks.add(link);
-            targetsByLinkPath.put(
-                link,
-                ArchiveMemberPaths.normalize(ArchiveMemberPaths.parentDirectory(link) + target));
-          }
-
-          @Override
-          public void hardLink(String path, String targetPath) {
-            targetsByLinkPath.put(stripRootDirectory(path), stripRootDirectory(targetPath));
-          }
-
-          private String stripRootDirectory(String path) {
-            if (rootDirectory.isEmpty()) {
-              rootDirectory = ArchiveMemberPaths.topLevelDirectory(path);
-            }
-            if (rootDirectory.isEmpty() || !path.startsWith(rootDirectory)) {
-              throw AsamanException.badArchive(
-                  fileName, path, "is outside the top folder of the source");
-            }
-            return path.substring(rootDirectory.length());
-          }
-        });
-    return targetsByLinkPath;
+  /// Returns a map from each symlink or hard link to its target. Both paths are relative to the
+  /// sdist's top-level directory.
+  public Map<String, String> linkTargets() {
+    return Collections.unmodifiableMap(linkTargets);
   }
 
   @Override
-  public void close() {
-    if (tempDirectory != null) {
-      tempFileStore.deleteTempFolder(tempDirectory);
+  public NavigableSet<String> paths() {
+    return fingerprintsByPath.navigableKeySet();
+  }
+
+  @Override
+  public FileContentFingerprint fingerprint(String path) {
+    return Objects.requireNonNull(fingerprintsByPath.get(path), path);
+  }
+
+  @Override
+  public Optional<byte[]> readBytes(String path, int maxBytes) {
+    if (!hasFile(path) || fingerprint(path).size() > Math.min(maxBytes, MAX_CONTENT_BYTES)) {
+      return Optional.empty();
+    }
+    try (InputStream in = openWhole(path)) {
+      return Optional.of(in.readNBytes((int) fingerprint(path).size()));
+    } catch (IOException e) {
+      throw store.ioError(e);
+    }
+  }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return executablePaths.contains(path);
+  }
+
+  @Override
+  public boolean isSymlink(String path) {
+    return index.symbolicLinks().contains(path);
+  }
+
+  @Override
+  public SortedSet<String> emptyDirectories() {
+    return index.directories().stream()
+        .filter(directory -> !hasDirectory(directory))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  @Override
+  public synchronized void close() {
+    if (unpacked != null) {
+      unpacked.close();
+      unpacked = null;
     }
   }
 }

@@ -8,17 +8,20 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.io.function.Uncheck;
+import org.asaman.formats.digest.FileContentFingerprint;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelPath;
 import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.cache.FactCache;
 import org.asaman.host.git.GitBlobId;
 
 /// The files of an sdist or wheel, together with the blob ID that Git would assign to each file.
@@ -27,11 +30,16 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
   private final String fileName;
   private final FileTree files;
   private final Runnable closeAction;
+  private final FactCache facts;
+  private final String sha256;
   private final Map<Integer, BlobIdIndex> indexesByIdLength = new ConcurrentHashMap<>();
 
   private record BlobIdIndex(SortedMap<String, String> idsByPath, Map<String, String> pathsById) {}
 
-  private SdistOrWheelWithGitBlobIds(String fileName, FileTree files, Runnable closeAction) {
+  private SdistOrWheelWithGitBlobIds(
+      String fileName, FileTree files, Runnable closeAction, FactCache facts, String sha256) {
+    this.facts = facts;
+    this.sha256 = sha256;
     this.fileName = fileName;
     this.files = files;
     this.closeAction = closeAction;
@@ -41,33 +49,32 @@ public final class SdistOrWheelWithGitBlobIds implements AutoCloseable {
   ///
   /// @throws AsamanException if the archive is malformed or too large
   public static SdistOrWheelWithGitBlobIds read(
-      String fileName, Path archive, DiskCacheStore tempFileStore) {
-    return read(fileName, archive, tempFileStore, /* extractsSdist= */ true);
-  }
-
-  static SdistOrWheelWithGitBlobIds read(
-      String fileName, Path archive, DiskCacheStore tempFileStore, boolean extractsSdist) {
+      String fileName, Path archive, DiskCacheStore store) {
+    Optional<String> hash = store.identify(archive);
+    FactCache facts = hash.isPresent() ? store.facts() : FactCache.NONE;
     if (fileName.endsWith(".whl")) {
-      WheelFileTree wheel = new WheelFileTree(fileName, archive);
-      return new SdistOrWheelWithGitBlobIds(fileName, wheel, wheel::close);
+      WheelFileTree wheel = new WheelFileTree(fileName, archive, store);
+      return new SdistOrWheelWithGitBlobIds(fileName, wheel, wheel::close, facts, hash.orElse(""));
     }
-    SdistFileTree sdist =
-        extractsSdist
-            ? SdistFileTree.extract(fileName, archive, tempFileStore)
-            : SdistFileTree.read(fileName, archive, tempFileStore);
-    return new SdistOrWheelWithGitBlobIds(fileName, sdist, sdist::close);
+    SdistFileTree sdist = SdistFileTree.read(fileName, archive, store);
+    return new SdistOrWheelWithGitBlobIds(fileName, sdist, sdist::close, facts, hash.orElse(""));
   }
 
   private BlobIdIndex getOrBuildIndex(String sampleObjectId) {
     return indexesByIdLength.computeIfAbsent(
-        sampleObjectId.length(), _ -> buildIndex(sampleObjectId));
+        sampleObjectId.length(),
+        length ->
+            facts.get(
+                BlobIdIndex.class,
+                List.of(sha256, isWheel(), length),
+                () -> buildIndex(sampleObjectId)));
   }
 
   private BlobIdIndex buildIndex(String sampleObjectId) {
     BlobIdIndex index = new BlobIdIndex(new TreeMap<>(), new HashMap<>());
     for (String path : files.paths()) {
       try (InputStream in =
-          files instanceof SdistFileTree sdist ? sdist.openExtracted(path) : files.open(path)) {
+          files instanceof SdistFileTree sdist ? sdist.openWhole(path) : files.open(path)) {
         String blobId = GitBlobId.compute(sampleObjectId, files.fingerprint(path).size(), in);
         index.idsByPath().put(path, blobId);
         index.pathsById().putIfAbsent(blobId, path);

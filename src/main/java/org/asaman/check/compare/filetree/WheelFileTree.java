@@ -15,8 +15,11 @@ import java.util.stream.Collectors;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.digest.FileContentFingerprint;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.InstalledLayout;
+import org.asaman.host.cache.DiskCacheStore;
 
 /// A [FileTree] that reads files directly from a wheel archive.
 public final class WheelFileTree implements FileTree, AutoCloseable {
@@ -33,6 +36,33 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
   private final Map<String, FileContentFingerprint> fingerprintCache = new HashMap<>();
   private final Map<Release, FileTreeWithRenamedPaths> installedLayouts = new HashMap<>();
   private final FileContentFingerprint.Hasher hasher = new FileContentFingerprint.Hasher();
+
+  /// Saves the hashes that this tree has computed.
+  private Runnable saveAction = () -> {};
+
+  private record KnownFiles(Map<String, FileContentFingerprint> fingerprints) {}
+
+  /// Opens a wheel. If it is a blob of the cache, no file is hashed that an earlier reader has
+  /// hashed.
+  public WheelFileTree(String displayName, Path wheel, DiskCacheStore store) {
+    this(displayName, wheel);
+    store
+        .identify(wheel)
+        .map(List::of)
+        .ifPresent(key -> {
+          store
+              .facts()
+              .find(KnownFiles.class, key)
+              .ifPresent(known -> fingerprintCache.putAll(known.fingerprints()));
+          int knownCount = fingerprintCache.size();
+          saveAction =
+              () -> {
+                if (fingerprintCache.size() > knownCount) {
+                  KnownFiles _ = store.facts().put(key, new KnownFiles(fingerprintCache));
+                }
+              };
+        });
+  }
 
   /// Opens a wheel for reading.
   ///
@@ -114,11 +144,13 @@ public final class WheelFileTree implements FileTree, AutoCloseable {
 
   @Override
   public FileContentFingerprint fingerprint(String path) {
-    return fingerprintCache.computeIfAbsent(path, _ -> hasher.computeFingerprint(this, path));
+    return fingerprintCache.computeIfAbsent(
+        path, _ -> ExceptionTranslator.read(path, () -> open(path), hasher::computeFingerprint));
   }
 
   @Override
   public void close() {
     archive.close();
+    saveAction.run();
   }
 }

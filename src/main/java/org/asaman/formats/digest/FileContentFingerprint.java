@@ -1,4 +1,4 @@
-package org.asaman.check.compare.filetree;
+package org.asaman.formats.digest;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -11,8 +11,6 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The hashes and size of a file, for comparing files without keeping their content in memory.
 ///
@@ -29,6 +27,10 @@ public record FileContentFingerprint(
     return Uncheck.get(() -> of(new ByteArrayInputStream(content)));
   }
 
+  public Digest digest() {
+    return new Digest(sha256, size);
+  }
+
   /// Returns true if the two files are identical, or are text files that differ only in line
   /// endings (CRLF or LF).
   public boolean equalsIgnoringLineEndings(FileContentFingerprint other) {
@@ -36,7 +38,7 @@ public record FileContentFingerprint(
   }
 
   /// Computes file fingerprints, reusing the same buffers for each file. Not thread-safe.
-  static final class Hasher {
+  public static final class Hasher {
     private static final long ONE_IN_EACH_BYTE = 0x0101010101010101L;
     private static final long CR_IN_EACH_BYTE = '\r' * ONE_IN_EACH_BYTE;
 
@@ -44,11 +46,7 @@ public record FileContentFingerprint(
     private final byte[] buffer = new byte[32 << 10];
     private final long[] bufferAsLongs = new long[buffer.length / Long.BYTES];
 
-    FileContentFingerprint computeFingerprint(FileTree files, String path) {
-      return ExceptionTranslator.read(path, () -> files.open(path), this::computeFingerprint);
-    }
-
-    FileContentFingerprint computeFingerprint(InputStream in) throws IOException {
+    public FileContentFingerprint computeFingerprint(InputStream in) throws IOException {
       rawDigest.reset();
       MessageDigest normalizedDigest =
           null; // Created at the first CR, so most files are hashed only once.
