@@ -79,7 +79,7 @@ def test_idle_run_needs_no_jvm_on_an_ordinary_day(app, subtests):
         "after bytecode": f"{IMPORT_WEB}; asaman run true",
         "after a commit": "git add -A; git commit -qm change; asaman run true",
         "two callers": "UV_NO_PROGRESS=1 asaman run true; asaman run true",
-        "on the next day": f'python3 -I -S ../tomorrow.py 86400 "{CHECKOUT}/src/python/checkout.py" run true',
+        "on the next day": f'python3 -I -S ../tomorrow.py 86400 "{CHECKOUT}/src/python/checkout.py" asaman run true',
     }
     for name, command in idle_runs.items():
         with subtests.test(name):

@@ -348,6 +348,7 @@ public final class InstallStep {
     files.forEach(file ->
         PortablePath.parse(file)
             .ifPresent(path -> touched.add(before.sitePackages().resolve(path).normalize())));
+    Set<String> unmarked = claim.listUnmarkedAfter(before, incoming);
     installer.uninstall(removed);
     if (!withManager && !wheels.isEmpty()) {
       installer.install(wheels, hasher);
@@ -356,7 +357,7 @@ public final class InstallStep {
     }
     if (!withManager) {
       // The build of a local project may import the wheels, so the guard must know them first.
-      claim.write(before, incoming, touched::add);
+      claim.write(unmarked, touched::add);
     }
     if (!installLocal(folders, OwnProjectInstaller.Rebuild.ALWAYS)) {
       environment = readEnvironment();

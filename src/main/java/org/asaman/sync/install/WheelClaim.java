@@ -46,17 +46,22 @@ record WheelClaim(Guard guard, GuardState state, Set<String> distInfos) {
     return unmarked;
   }
 
-  /// Call this only while every wheel is installed.
-  ///
-  /// @param before the environment before `installed` were installed
-  /// @param onWrite gets each `.dist-info` directory that this changes
-  void write(VirtualEnvironment before, Collection<Release> installed, Consumer<Path> onWrite) {
-    Set<String> unmarked = listUnmarked(before);
-    before.releases().stream()
-        .filter(installed::contains)
-        .map(release -> String.valueOf(before.distInfoDirectory(release).getFileName()))
+  /// Returns the `.dist-info` directories that will lack asaman's mark once `incoming` is
+  /// installed. Call this before the environment changes.
+  Set<String> listUnmarkedAfter(VirtualEnvironment environment, Collection<Release> incoming) {
+    Set<String> unmarked = listUnmarked(environment);
+    environment.releases().stream()
+        .filter(incoming::contains)
+        .map(release -> String.valueOf(environment.distInfoDirectory(release).getFileName()))
         .filter(distInfos::contains)
         .forEach(unmarked::add);
+    return unmarked;
+  }
+
+  /// Call this only while every wheel is installed.
+  ///
+  /// @param onWrite gets each `.dist-info` directory that this changes
+  void write(Set<String> unmarked, Consumer<Path> onWrite) {
     unmarked.stream()
         .map(guard.site()::resolve)
         .forEach(distInfo -> {
