@@ -48,8 +48,9 @@ def test_sync_does_no_work_twice(shared, project, index):
     calls = trace(app, "sync")
     assert count_opens(calls, sdist) == 1, "the download hashes the sdist, and one pass unpacks it"
     assert {count for path, count in index.request_counts.items() if path.startswith("/simple/")} == {1}
-    questions = Counter(re.findall(r'execve\("[^"]*/git", (\[.*?\])', "\n".join(line for line in calls if "cat-file" not in line)))
-    assert questions and max(questions.values()) == 1, questions
+    # These commands get their question on stdin.
+    questions = Counter(re.findall(r'execve\(.*bareRepository=explicit", (?!"cat-file|"check-ignore)(.*?)\]', "\n".join(calls)))
+    assert questions and {question for question, count in questions.items() if count > 1} == set()
 
     app.run("git checkout -q verified-uv.txt uv.lock.build.toml wheels; git clean -qf wheels")
     assert count_opens(trace(app, "sync"), sdist) <= 1, "the cached facts need no more than a check of the sdist's hash"

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.CommandScope;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
@@ -27,6 +28,7 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.InputFile;
+import org.asaman.host.concurrent.ComputeOnceMap;
 
 /// A commit in the user's local git repository.
 public record LocalGitRevision(GitRunner git, String commit) {
@@ -72,7 +74,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
     // git and Java would disagree about the absolute path.
     Path root =
         PathCanonicalizer.of(folder)
-            .resolve(runnerIn(folder, environment).run("rev-parse", "--show-cdup"))
+            .resolve(askOnce(runnerIn(folder, environment), "rev-parse", "--show-cdup").orElse(""))
             .normalize();
     GitRunner git = runnerIn(root, environment);
     return new LocalGitRevision(git, requireCommit(git, revision.split("\\.\\.\\.", 2)[0]));
@@ -154,7 +156,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// @param currentPath the file's path relative to the repository root
   public String findPathBeforeRename(Path currentPath) {
     String path = currentPath.toString().replace(currentPath.getFileSystem().getSeparator(), "/");
-    if (git.runOptional("rev-parse", "--verify", "--quiet", "--end-of-options", commit + ":" + path)
+    if (askOnce(git, "rev-parse", "--verify", "--quiet", "--end-of-options", commit + ":" + path)
         .isPresent()) {
       return path;
     }
@@ -241,7 +243,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
                 "--no-show-signature",
                 "--format=%H"));
     command.addAll(List.of(arguments));
-    return ExceptionTranslator.tryGet(() -> git.run(command.toArray(String[]::new))).stream()
+    return ExceptionTranslator.tryFind(() -> askOnce(git, command.toArray(String[]::new))).stream()
         .flatMap(String::lines)
         .map(id -> new LocalGitRevision(git, id))
         .toList();
@@ -404,5 +406,14 @@ public record LocalGitRevision(GitRunner git, String commit) {
     return listFiles(file).contains(file)
         ? git.run("cat-file", "blob", commit + ":" + PortablePath.relativize(git.folder(), file))
         : "";
+  }
+
+  /// What git has told the current command about things that cannot change, such as a commit.
+  private record Answers(ComputeOnceMap<List<?>, Optional<String>> byQuestion) {}
+
+  private static Optional<String> askOnce(GitRunner git, String... arguments) {
+    return CommandScope.get(Answers.class, () -> new Answers(new ComputeOnceMap<>()))
+        .byQuestion()
+        .get(List.of(git.folder(), List.of(arguments)), () -> git.runOptional(arguments));
   }
 }

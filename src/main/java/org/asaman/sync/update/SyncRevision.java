@@ -59,8 +59,6 @@ public final class SyncRevision {
   private final ProjectSnapshot snapshot;
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
-  private final ComputeOnceMap<String, List<LocalGitRevision>> changesByText =
-      new ComputeOnceMap<>();
   private final ComputeOnceMap<String, SyncRevision> revisionsByCommit = new ComputeOnceMap<>();
   private final Supplier<List<RequirementLine>> lines = new Lazy<>(this::readLines);
   private final Supplier<Optional<MultiTargetBuildLock>> lock = new Lazy<>(this::readLock);
@@ -272,9 +270,7 @@ public final class SyncRevision {
   /// Returns the last two commits that added or removed a line containing `text` in the verified
   /// file. Two are needed because the latest one may have removed the line.
   private Stream<SyncRevision> findChanges(String text, DiskCacheStore store) {
-    return changesByText
-        .get(text, () -> git().findLastChanges(snapshot.root().relativize(verifiedFile()), text, 2))
-        .stream()
+    return git().findLastChanges(snapshot.root().relativize(verifiedFile()), text, 2).stream()
         .map(commit -> extract(commit, store));
   }
 
