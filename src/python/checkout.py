@@ -72,12 +72,14 @@ def main(program: str, arguments: "list[str]") -> None:
             raise launcher.CannotStart(f"the build of asaman in {TOOLS_DIRECTORY} is incomplete", Hint("remove that directory and try again"))
         app_directory, uv, java_home = setup
         launcher.exit_if_version_is_requested(arguments, read_version)
-        jvm_options = launcher.replay_sync_or_get_jvm_options(program, arguments, os.path.join(app_directory, "asaman.jar"))
-        java_home = java_home if java.is_supported_java(java_home) else java.find_java_home() or ""
-        if not java_home:
-            raise launcher.CannotStart(launcher.NO_JAVA_MESSAGE, launcher.INSTALL_JAVA_HINT)
-        command_line = launcher.build_java_command_and_check_that_jvm_starts(program, arguments, java_home, app_directory, uv, *jvm_options)
-        launcher.exec_jvm(program, command_line, arguments)
+
+        def build_command(words: "list[str]", jvm_options: "list[str]") -> "list[str]":
+            home = java_home if java.is_supported_java(java_home) else java.find_java_home()
+            if not home:
+                raise launcher.CannotStart(launcher.NO_JAVA_MESSAGE, launcher.INSTALL_JAVA_HINT)
+            return launcher.build_java_command_and_check_that_jvm_starts(program, words, home, app_directory, uv, *jvm_options)
+
+        launcher.start(program, arguments, os.path.join(app_directory, "asaman.jar"), lambda: uv, build_command)
 
 
 main(sys.argv[1], sys.argv[2:])

@@ -176,6 +176,9 @@ class RunTime(BuildHookInterface):
         build_data["pure_python"] = False
         build_data["tag"] = "py3-none-" + platform(image)
         build_data["shared_data"][str(image)] = "lib/asaman"
+        if os.name != "nt":
+            del self.metadata.core.scripts["asaman"]
+            build_data["shared_scripts"][str(root / "src/python/asaman.sh")] = "asaman"
         self.add_sbom(self.list_parts(java, work, image), build_data)
 
     def list_parts(self, java, work, image):

@@ -70,20 +70,23 @@ def run_command_in_running_jvm(server, server_folder, program, arguments):
     sys.path.insert(0, f"{CHECKOUT}/src/python")
     from asaman import launcher, run
 
-    with launcher.StartupErrorHandler(program):
-        jvm_options = launcher.replay_sync_or_get_jvm_options(program, list(arguments), f"{CHECKOUT}/.tools/current")
-        if (program, *arguments[:1]) != ("asaman", "run"):
-            return send_request(server, server_folder, program, arguments, jvm_options)
-        # Like the launcher, read the JVM's stdout, and keep the real one for the command.
-        stdout = os.dup(1)
+    def sync(words, jvm_options):
+        """Like the launcher, reads the JVM's stdout, and keeps the real one for the command."""
         from tempfile import TemporaryFile  # The other commands need not wait for this import.
 
+        stdout = os.dup(1)
         with TemporaryFile() as captured:
             os.dup2(captured.fileno(), 1)
-            exit_code = send_request(server, server_folder, program, arguments, jvm_options)
+            exit_code = send_request(server, server_folder, program, words, jvm_options)
             os.dup2(stdout, 1)
             captured.seek(0)
-            return run.finish(list(arguments), exit_code, captured.read())
+            return exit_code, captured.read()
+
+    setup = f"{CHECKOUT}/.tools/current"
+    with launcher.StartupErrorHandler(program):
+        if (program, *arguments[:1]) == ("asaman", "run"):
+            run.main(list(arguments[1:]), setup, lambda: f"{CHECKOUT}/.tools/{open(setup).read().splitlines()[1]}/uv", sync)
+        return send_request(server, server_folder, program, arguments, launcher.replay_sync_or_get_jvm_options(program, list(arguments), setup))
 
 
 def send_request(server, server_folder, program, arguments, jvm_options):

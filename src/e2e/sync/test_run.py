@@ -26,7 +26,7 @@ def test_run_syncs_on_stderr_and_passes_on_arguments_streams_and_exit_code(app):
     assert app.read("out") == expected and "2 built" in app.read("err")
 
     # This variable causes a warning in every sync.
-    app.at(UV_ISOLATED="1").run(f"touch uv.lock; {command}", code=7)
+    app.at(UV_NO_INSTALL_LOCAL="1").run(f"touch uv.lock; {command}", code=7)
     assert (app.read("out"), app.read("err")) == (expected, "")
     app.at("docs").run("asaman run -r ../uv.lock -- ../echo.py", "ours []", code=7)
 

@@ -17,6 +17,22 @@ INSTALL_COMMANDS = {
     "pdm": "pdm sync",
     "pipenv": "pipenv sync --dev",
 }
+NOTEBOOK = """
+import multiprocessing.pool, os
+def load(name):
+    try:
+        print(name, __import__(name).ORIGIN)
+    except BaseException as error:
+        print(name, type(error).__name__)
+assert os.system("uv add -q extra==1") == 0
+load("extra")
+try:
+    multiprocessing.pool.ThreadPool(1).apply_async(__import__, ["extra"]).get(60)
+except RuntimeError as error:
+    print("worker:", error)
+assert os.system("asaman sync -q") == 0
+load("extra")
+"""
 
 
 def make_release(name, version, files):
@@ -78,6 +94,23 @@ def test_guard_keeps_start_up_files_extension_modules_and_other_importers_from_r
     app.run([PYTHON, "-c", pool], HINT, code=1)
     app.write({"fast.py": "print('own module')"})
     assert run_python("import fast") == "own module\n"
+
+
+def test_guard_holds_in_a_python_that_keeps_running(app):
+    lock_dependencies(app, "uv", ["web==1"])
+    app.run("asaman sync")
+    app.run(f"{PYTHON} -u -  # It runs asaman.", "extra NotYourWheel\nworker: error: extra 1", "extra ours\n", input=NOTEBOOK)
+
+
+def test_guard_lets_installers_run_and_refuses_despite_an_unreadable_lock(app, subtests):
+    lock_dependencies(app, "uv", ["web==1"])
+    app.run(f"asaman sync; uv pip install --python {PYTHON} --reinstall --no-deps base==1")
+    app.write({"piptools/__init__.py": "import base\nprint(base.ORIGIN)\n", "piptools/__main__.py": ""})
+    app.run(f"{PYTHON} -m piptools compile; {PYTHON} -c 'import piptools'", "published\npublished\n")
+    for lock in ("[[package]]\nx = " + "[" * 100_000, "\0\0", "not a lock"):
+        with subtests.test(lock[:20]):
+            app.write({"uv.lock": lock})
+            app.run(f"{PYTHON} -c 'import base'", HINT, code=1)
 
 
 def test_guard_survives_a_move_is_known_to_verify_and_can_be_turned_off(app):

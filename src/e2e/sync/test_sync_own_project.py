@@ -129,6 +129,18 @@ def test_sync_is_idle_until_a_cache_key_changes(app):
     assert not is_full_run(app.at(FLAVOR="sour"))
 
 
+def test_project_with_an_unknown_import_hook_is_built_once(shared, project, index):
+    app = set_up_project_and_index(shared, project, index, "uv")
+    editable = 'def build_editable(folder, *_, **__):\n    return wheel(folder, "app", "1", {"app.pth": "import _hook\\n", "_hook.py": "X = 1\\n"})\n'
+    app.write({"backend.py": app.read("backend.py") + editable})
+    lock_dependencies(app, "uv", ["web==1"])
+    app.run("asaman sync; asaman status")
+    assert "reinstalled" not in app.run("touch uv.lock; asaman sync", "cannot verify")
+    app.run("cd .venv/lib/*/site-packages; rm _hook.py; echo 'X = 2' > _hook.py")
+    app.run("asaman status", "modified", code=1)
+    app.run("asaman sync; grep 1 .venv/lib/*/site-packages/_hook.py", "reinstalled")
+
+
 def test_sync_follows_config_settings_although_uv_searches_wheels_directory(app):
     for mode in ("fast", "safe"):
         app.write({"uv.toml": f'find-links = ["wheels"]\nconfig-settings = {{ mode = "{mode}" }}\n'}).run("mkdir -p wheels; uv lock")

@@ -254,33 +254,19 @@ def exit_if_version_is_requested(arguments: list[str], find_version: Callable[[]
 
 
 def replay_sync_or_get_jvm_options(program: str, arguments: list[str], program_file: str) -> list[str]:
-    """Returns the JVM options for a full run. If nothing has changed since the last sync, repeats its output or starts the command instead.
+    """Returns the JVM options for a full run. If nothing has changed since the last sync, repeats its output instead.
 
     `program_file` is a file that changes with asaman itself.
     """
-    if program != "asaman" or arguments[:1] not in (["sync"], ["run"]) or os.name == "nt":  # Windows has no ctimes.
+    # Windows has no ctimes, and the JVM reads further arguments from @FILE.
+    if program != "asaman" or arguments[:1] != ["sync"] or os.name == "nt" or any(argument.startswith("@") for argument in arguments):
         return []
-    from asaman.replay import SyncReplay, split_run_arguments
+    from asaman.replay import SyncReplay
 
-    if arguments[0] == "run":
-        from asaman import run
-
-        jvm_options = [f"-Dasaman.terminal={os.ttyname(0)}"] if os.isatty(0) else []  # A sync reads an answer from there.
-        for options, user_command in split_run_arguments(arguments[1:]):
-            replay = SyncReplay(options, create_jvm_environment(), program_file)
-            venv = replay.find_synced_venv()
-            if not venv and options == ["--locked"]:  # A sync without that option has left nothing to change.
-                venv = SyncReplay([], replay.environment, program_file).find_synced_venv()
-            if venv:
-                run.exec_command(user_command, venv)
-            jvm_options += replay.jvm_options(len(user_command))
-        return jvm_options
-    if any(argument.startswith("@") for argument in arguments):  # The JVM reads further arguments from @FILE.
-        return []
     replay = SyncReplay(arguments[1:], create_jvm_environment(), program_file)
     if replay.repeat_output():
         sys.exit(0)
-    return replay.jvm_options(command_length=0)
+    return replay.jvm_options(is_run=False)
 
 
 def command(*arguments: str, program: str = "asaman", jvm_options: Sequence[str] = ()) -> tuple[list[str], dict[str, str]]:
@@ -291,12 +277,18 @@ def command(*arguments: str, program: str = "asaman", jvm_options: Sequence[str]
             create_jvm_environment())
 
 
-def exec_jvm(program: str, command_line: list[str], arguments: list[str]) -> None:
-    """Replaces this process with the JVM, so that signals reach the JVM directly. On Windows and for `asaman run`, the JVM is a child process."""
+def start(
+    program: str, arguments: list[str], program_file: str, find_uv: Callable[[], str], build_command: Callable[[list[str], list[str]], list[str]]
+) -> None:
+    """Replaces this process with the JVM, so that signals reach the JVM directly. On Windows and for `asaman run`, the JVM is a child process.
+
+    `build_command` takes asaman's arguments and further options for the JVM, and returns the command line.
+    """
     if program == "asaman" and arguments[:1] == ["run"]:
         from asaman import run
 
-        run.finish(arguments, *run.sync_in_child(command_line, create_jvm_environment()))
+        run.main(arguments[1:], program_file, find_uv, lambda *words: run.sync_in_child(build_command(*words), create_jvm_environment()))
+    command_line = build_command(arguments, replay_sync_or_get_jvm_options(program, arguments, program_file))
     if os.name == "nt":
         from asaman import windows
 
@@ -341,5 +333,4 @@ def main(program: str) -> None:
     with StartupErrorHandler(program):
         exit_if_version_is_requested(arguments, find_installed_version)
         put_activated_venv_first_on_path()
-        jvm_options = replay_sync_or_get_jvm_options(program, arguments, __file__)
-        exec_jvm(program, command(*arguments, program=program, jvm_options=jvm_options)[0], arguments)
+        start(program, arguments, __file__, find_uv_executable, lambda words, options: command(*words, program=program, jvm_options=options)[0])

@@ -14,7 +14,6 @@ import re
 import stat
 import sys
 import time
-from collections.abc import Iterator
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:  # The import of typing is slow.
@@ -80,7 +79,7 @@ def is_unchanged(files: dict[str, int], folders: dict[str, int], listings: list[
 
     return (
         all(map(has_same_listing, listings))
-        and all(os.stat(path).st_ctime_ns == time_ns for path, time_ns in files.items() if counts(path))
+        and all((os.stat(path).st_ctime_ns == time_ns if time_ns else not os.path.exists(path)) for path, time_ns in files.items() if counts(path))
         and all(has_same_entries(path, time_ns) for path, time_ns in folders.items() if counts(path))
     )
 
@@ -125,22 +124,6 @@ def is_private(path: str) -> bool:
     return status.st_uid == os.getuid() and not status.st_mode & 0o022
 
 
-def split_run_arguments(arguments: list[str]) -> Iterator[tuple[list[str], list[str]]]:
-    """Yields each way to split the arguments after `asaman run` into options and a command. Only the JVM knows which options take a value.
-
-    The JVM saves a snapshot only for a complete list of options, so a wrong split has none.
-    """
-    for index, argument in enumerate(arguments):
-        if argument == "--":
-            if arguments[index + 1 :]:
-                yield arguments[:index], arguments[index + 1 :]
-            return
-        if not argument.startswith("-"):
-            yield arguments[:index], arguments[index:]
-            if index == 0 or not arguments[index - 1].startswith("-"):
-                return
-
-
 class SyncReplay:
     """The snapshots of the last successful sync with one list of options in one directory."""
 
@@ -150,16 +133,17 @@ class SyncReplay:
         program = os.stat(program_file)
         self.sync_key = hash_values("sync", os.getcwd(), options, describe_terminal(1), describe_terminal(2))
         # `asaman run` repeats no output, so neither the terminal nor the day matters.
-        self.run_key = hash_values("run", os.getcwd(), options)
+        self.run_options = [option for option in options if option not in ("-q", "--quiet")]
+        self.run_key = hash_values("run", os.getcwd(), self.run_options)
         # Markers can test the kernel's version.
         self.machine = hash_values(tuple(os.uname()), os.getuid(), sys.executable, program_file, program.st_ino, program.st_ctime_ns)
         # The warnings about a cooldown such as `exclude-newer = "7 days"` count from the start of the day in UTC.
         self.context = f"{self.machine}:{time.time() // SECONDS_PER_DAY}"
 
-    def jvm_options(self, command_length: int) -> list[str]:
-        """Returns the options that make a full run save new snapshots. `command_length` counts the words of the command, or is 0 for a sync."""
-        options = [f"-Dasaman.replay.run.{command_length}={self.run_key}", f"-Dasaman.replay.context={self.context}"]
-        return options if command_length else [*options, f"-Dasaman.replay.key={self.sync_key}"]
+    def jvm_options(self, is_run: bool) -> list[str]:
+        """Returns the options that make a full run save new snapshots. That of a sync serves `asaman run` too."""
+        options = [f"-Dasaman.replay.run={self.run_key}", f"-Dasaman.replay.context={self.context}"]
+        return options if is_run else [*options, f"-Dasaman.replay.key={self.sync_key}"]
 
     def read_snapshot(self, key: str) -> bytes:
         """Reads the snapshot as DiskCacheStore.java stores a value. Raises ValueError if it is corrupt, or if another user could have written it."""
@@ -170,40 +154,44 @@ class SyncReplay:
             raise ValueError("the snapshot cannot be trusted")
         return snapshot
 
-    def find_result(self, key: str, *fields: str) -> list[str] | None:
-        """Returns these fields of the snapshot for this caller's variables, or None if the sync must run."""
+    def find_snapshot(self, key: str) -> dict[str, Any] | None:
+        """Returns the snapshot for this caller's variables, or None if the sync must run."""
         try:
             hashes = [hash_variables(self.environment, pattern) for pattern in self.read_snapshot(key).decode().split("\n")]
         except (OSError, ValueError, re.error):
             return None
-        results = (self.read_current(key + variables, fields, is_run=key == self.run_key) for variables in dict.fromkeys(hashes))
+        results = (self.read_current(key + variables, is_run=key != self.sync_key) for variables in dict.fromkeys(hashes))
         return next(filter(None, results), None)
 
-    def read_current(self, key: str, fields: tuple[str, ...], is_run: bool) -> list[str] | None:
+    def read_current(self, key: str, is_run: bool) -> dict[str, Any] | None:
         try:
-            snapshot = json.loads(self.read_snapshot(key))
+            snapshot: dict[str, Any] = json.loads(self.read_snapshot(key))
             is_current = (
                 snapshot["context"].startswith(self.machine if is_run else self.context)
                 and snapshot["variableHash"] == hash_variables(self.environment, snapshot["variablePattern"])
                 and all(describe_type(path) == kind for path, kind in snapshot["types"].items())
                 and is_unchanged(snapshot["fileTimes"], snapshot["folderTimes"], snapshot["listings"], ignores_bytecode=is_run)
             )
-            return [snapshot[field] for field in fields] if is_current else None
+            return snapshot if is_current else None
         except (OSError, ValueError, LookupError, TypeError, re.error):
             return None
 
-    def find_synced_venv(self) -> str | None:
-        """Returns the path of the virtual environment, or None if the sync must run."""
-        result = self.find_result(self.run_key, "environment")
-        return result[0] if result else None
+    def find_launch(self) -> dict[str, str] | None:
+        """Returns the RunCommand.Launch of the last run, or None if the sync must run."""
+        snapshot = self.find_snapshot(self.run_key)
+        if not snapshot and "--locked" in self.run_options:
+            # That option changes nothing after a sync without it that has left the environment exact.
+            others = [option for option in self.run_options if option != "--locked"]
+            snapshot = self.find_snapshot(hash_values("run", os.getcwd(), others))
+            snapshot = snapshot if snapshot and snapshot["isExact"] else None
+        return snapshot["launch"] if snapshot else None
 
     def repeat_output(self) -> bool:
         """Prints the output of a sync that has nothing to do, and returns true. Returns false if the sync must run."""
-        output = self.find_result(self.sync_key, "stdout", "stderr")
-        if output is None:
+        snapshot = self.find_snapshot(self.sync_key)
+        if snapshot is None:
             return False
-        summary, warnings = output
-        for descriptor, text in ((2, warnings), (1, summary)):
+        for descriptor, text in ((2, snapshot["stderr"]), (1, snapshot["stdout"])):
             try:
                 with open(descriptor, "wb", closefd=False) as stream:
                     stream.write(text.encode())

@@ -1,4 +1,4 @@
-"""Finishes `asaman run`: waits for the sync in RunCommand.java, and then replaces this process with the user's command."""
+"""Implements `asaman run`: waits for the sync in RunCommand.java, and then replaces this process with the user's command."""
 
 from __future__ import annotations
 
@@ -6,9 +6,13 @@ import json
 import os
 import signal
 import sys
+from collections.abc import Callable
 
-from asaman.launcher import CannotStart
+from asaman.launcher import PACKAGE_DIRECTORY, CannotStart, create_jvm_environment
 from asaman.messages import Hint
+from asaman.run_arguments import RunArguments, change_directory
+
+PRINT_VARIABLES = "import json, sys; sys.path.append(sys.argv[1]); from asaman import run; print(json.dumps(run.read_caller_variables()))"
 
 
 def sync_in_child(command_line: list[str], environment: dict[str, str]) -> tuple[int, bytes]:
@@ -40,15 +44,50 @@ def sync_in_child(command_line: list[str], environment: dict[str, str]) -> tuple
     return jvm.returncode, output
 
 
-def finish(arguments: list[str], exit_code: int, output: bytes) -> None:
-    """Starts the command if the JVM has printed a RunCommand.Launch. Exits if the sync has failed, or if the JVM has printed the help."""
-    if exit_code != 0:
-        sys.exit(exit_code)
-    if not output.startswith(b"{") and not {"-h", "--help", "--help-all", "-V", "--version"}.isdisjoint(arguments):
-        sys.stdout.buffer.write(output)
-        sys.exit(0)
-    launch = json.loads(output)
-    exec_command(arguments[-launch["commandLength"] :], launch["environment"])
+def main(
+    arguments: list[str], program_file: str, find_uv: Callable[[], str], sync: Callable[[list[str], list[str]], tuple[int, bytes]]
+) -> None:
+    """`sync` takes asaman's arguments and the JVM's options, and returns the exit code and the RunCommand.Launch that the JVM has printed."""
+    request = RunArguments(arguments)
+    variables = read_caller_variables()
+    variables = {**read_env_files(request.env_files, variables, find_uv), **variables}
+    directory = os.getcwd()
+    change_directory(request.project or directory)
+    launch, jvm_options = None, [f"-Dasaman.terminal={os.ttyname(0)}"] if os.name != "nt" and os.isatty(0) else []  # A sync may ask there.
+    if os.name != "nt" and request.command:  # Windows has no ctimes.
+        from asaman.replay import SyncReplay
+
+        replay = SyncReplay(request.sync_options, create_jvm_environment(), program_file)
+        launch = replay.find_launch()
+        jvm_options += replay.jvm_options(is_run=True)
+    if launch is None:
+        exit_code, output = sync(["run", *request.sync_options, *(["--", request.command[0]] if request.command else [])], jvm_options)
+        if exit_code != 0 or not output.startswith(b"{"):  # It may have printed the help.
+            sys.stdout.buffer.write(output)
+            sys.exit(exit_code)
+        launch = json.loads(output)
+    if launch["notice"] and not request.is_quiet and sys.stderr:
+        print(launch["notice"], file=sys.stderr, flush=True)
+    change_directory(directory)
+    exec_command(request.command, launch["environment"], variables)
+
+
+def read_env_files(files: list[str], variables: dict[str, str], find_uv: Callable[[], str]) -> dict[str, str]:
+    """Has uv read the files, so that they mean the same as under `uv run`."""
+    if not files:
+        return {}
+    import subprocess
+
+    options = ["--no-project", "--no-config", "--no-cache", "--offline", "--python", sys.executable, *(f"--env-file={file}" for file in files)]
+    given = {name: value for name, value in variables.items() if not name.startswith("UV_")}
+    command = [find_uv(), "run", *options, sys.executable, "-I", "-S", "-c", PRINT_VARIABLES, os.path.dirname(PACKAGE_DIRECTORY)]
+    result = subprocess.run(command, env=given, stdin=subprocess.DEVNULL, capture_output=True)
+    errors = result.stderr.decode(errors="replace")
+    if result.returncode != 0:
+        raise CannotStart("cannot read the environment file", Hint("check `--env-file` and UV_ENV_FILE, or pass `--no-env-file`"), output=errors)
+    sys.stderr.write(errors)
+    loaded: dict[str, str] = json.loads(result.stdout)
+    return {name: value for name, value in loaded.items() if name not in (*given, "UV", "UV_RUN_RECURSION_DEPTH")}
 
 
 def read_caller_variables() -> dict[str, str]:
@@ -60,14 +99,11 @@ def read_caller_variables() -> dict[str, str]:
         return dict(os.environ)
 
 
-def exec_command(command: list[str], venv: str) -> None:
+def exec_command(command: list[str], venv: str, variables: dict[str, str]) -> None:
     """Replaces this process with the command, in the virtual environment, as `uv run` sets it up. On Windows, the command is a child process."""
     scripts = os.path.join(venv, "Scripts" if os.name == "nt" else "bin")
-    variables = read_caller_variables()
     search_path = [scripts, *(directory for directory in os.get_exec_path(variables) if directory != scripts)]
     variables.update(VIRTUAL_ENV=venv, PATH=os.pathsep.join(search_path))
-    if command[0].lower().endswith((".py", ".pyc")) and os.path.isfile(command[0]):
-        command = ["python", *command]
     try:
         if os.name == "nt":
             from asaman import windows
@@ -76,7 +112,9 @@ def exec_command(command: list[str], venv: str) -> None:
         # Python ignores these signals, and the command would inherit that.
         for number in (signal.SIGPIPE, signal.SIGXFSZ):
             signal.signal(number, signal.SIG_DFL)
-        os.execvpe(command[0], command, variables)
+        # A search of PATH would pass over a broken command of the environment, and start another program of that name.
+        own = os.path.join(scripts, command[0])
+        os.execvpe(own if os.sep not in command[0] and os.path.lexists(own) and not os.path.isdir(own) else command[0], command, variables)
     except (FileNotFoundError, ValueError):  # The latter is for an empty name.
         is_path = bool(os.path.dirname(command[0])) or command[0].endswith(".py")
         hints = [] if is_path else [Hint("if a package provides it, add that package to your dependencies, or to a group that you sync")]

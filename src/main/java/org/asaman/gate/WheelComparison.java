@@ -38,6 +38,6 @@ public record WheelComparison(
     if (mismatches.isEmpty() || !levelOfRest.isAtLeastAsGoodAs(required)) {
       observations.add(Observation.of(all));
     }
-    return observations;
+    return List.copyOf(observations);
   }
 }

@@ -1,5 +1,8 @@
 package org.asaman.sync;
 
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +46,7 @@ import org.asaman.sync.read.CondaDateCheck;
 import org.asaman.sync.read.OutdatedInputCheck;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SettingsUpdate;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.SyncTarget;
@@ -61,6 +65,7 @@ import org.asaman.sync.write.WriteStep;
 /// @param changes receives each change of a file or of the environment
 /// @param requests combines the command-line options with a project's settings
 /// @param command the command line, for hints that add an option to it
+/// @param unsavableOptions the options of `asaman run` that must agree with the settings
 public record Sync(
     WheelBuildService engine,
     PublishedWheelChecker publishedWheels,
@@ -69,12 +74,69 @@ public record Sync(
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command,
+    List<String> unsavableOptions,
     UpdateScope scope,
     LongBuildPolicy longBuilds) {
+  /// The wheels of a project, which have passed the gate, and the environment that gets them.
+  private record Prepared(SyncPlan plan, Optional<InstallTarget> target) {}
+
   /// Runs every step of a sync: read, plan, build, ask the gate, render, write, install.
   private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
       throws InterruptedException {
+    Prepared saved =
+        new Sync(
+                engine,
+                publishedWheels,
+                listener,
+                changes,
+                quiet,
+                requests.andThen(SyncRequest::withSavedSelection),
+                command,
+                unsavableOptions,
+                scope,
+                longBuilds)
+            .prepare(layout, hasher, log);
+    Prepared wanted =
+        saved.plan().request().isRun()
+                && requests.apply(layout).mode() == SyncRequest.Mode.RUN_UNSAVED
+            ? prepare(ProjectLayout.of(layout.input()), hasher, log)
+            : saved;
+    Optional<EnvironmentReport> environment = Optional.empty();
+    if (wanted.target().isPresent()) {
+      environment =
+          Optional.of(
+              new InstallStep(
+                      engine,
+                      wanted.plan(),
+                      saved.plan().project(),
+                      wanted.target().get(),
+                      hasher,
+                      log)
+                  .run());
+    }
+    if (saved.plan().request().upgrade().isUpgrade()) {
+      log.memory().markUncacheable();
+    }
+    return SyncReport.of(
+        saved.plan(),
+        environment,
+        wheel ->
+            wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
+                ? WheelFile.Origin.BUILT
+                : wheel.origin());
+  }
+
+  /// Runs the steps before the install.
+  private Prepared prepare(ProjectLayout layout, WheelHasher hasher, SyncLog log)
+      throws InterruptedException {
     SyncPlan plan = plan(layout, hasher, log);
+    throwUsageIf(
+        !unsavableOptions.isEmpty()
+            && SettingsUpdate.pending(plan.project(), plan.request()).isPresent(),
+        "`asaman run` saves no option, and your settings lack `"
+            + String.join(" ", unsavableOptions)
+            + "`",
+        plan.request().syncHint("to save it, run", unsavableOptions));
     List<CratePatch> patches = new CrateUpgradeStep(engine, log).run(plan);
     if (!patches.isEmpty()) {
       plan =
@@ -110,8 +172,10 @@ public record Sync(
       // The build may have pinned new tools, which the first plan did not know.
       watchLocalTools(plan, log);
       new MuslImageCheck(plan, engine.newPlanner(plan.project().files(), log)).run();
-      new WriteStep(engine, log)
-          .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
+      if (plan.request().mode() != SyncRequest.Mode.RUN_UNSAVED) {
+        new WriteStep(engine, log)
+            .run(plan, GeneratedFiles.render(plan, updates.checkComments()).verified());
+      }
       if (scope == UpdateScope.ALL) {
         new BacklogStep(engine, log, plan, updates.checkComments()).run();
       } else {
@@ -121,21 +185,7 @@ public record Sync(
       throw e.withWarning(
           target.flatMap(install -> new StoppedReleases(install.environment()).refuse(e.run())));
     }
-    Optional<EnvironmentReport> environment = Optional.empty();
-    if (target.isPresent()) {
-      environment = Optional.of(new InstallStep(engine, plan, target.get(), hasher, log).run());
-    }
-
-    if (plan.request().upgrade().isUpgrade()) {
-      log.memory().markUncacheable();
-    }
-    return SyncReport.of(
-        plan,
-        environment,
-        wheel ->
-            wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
-                ? WheelFile.Origin.BUILT
-                : wheel.origin());
+    return new Prepared(plan, target);
   }
 
   /// Syncs a project. Waits first if another asaman run is working in the project.
@@ -169,6 +219,14 @@ public record Sync(
             .map(inputs ->
                 new SyncResult.NextRun(
                     inputs, log.isRepeatable(), log.messagesToRepeat(), report.withAllKept())));
+  }
+
+  /// Finds the environment without a sync, for `asaman run --no-sync`.
+  public static SyncResult.Located locate(SyncRequest request, WheelBuildService engine) {
+    Path folder = ProjectEnvironment.find(request, engine.resources()).requireExisting();
+    RunInputs inputs = new RunInputs(engine.store(), engine.environment());
+    inputs.watchReads();
+    return new SyncResult.Located(folder, inputs.snapshot());
   }
 
   /// Reads and plans the project, and downloads the wheels that `--wheels-from` offers.

@@ -1,5 +1,6 @@
 package org.asaman.sync;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.host.cache.RunInputs;
@@ -19,4 +20,7 @@ public record SyncResult(SyncReport report, Optional<NextRun> nextRun) {
       boolean repeatsSync,
       List<ProgressEvent> messages,
       SyncReport report) {}
+
+  /// An environment that was found without a sync, and the inputs that its place depends on.
+  public record Located(Path environment, Optional<RunInputs.Snapshot> inputs) {}
 }

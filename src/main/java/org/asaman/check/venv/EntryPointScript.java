@@ -62,7 +62,7 @@ record EntryPointScript(String name, String module, String function) {
     boolean usesOwnPython =
         new InstalledScriptShebangParser(environment).readBody(path()).isPresent();
     if (usesOwnPython && syntax.accepts(script)) {
-      return Optional.empty();
+      return InstalledWheelComparer.checkExecutable(environment, path());
     }
     Optional<String> line =
         usesOwnPython

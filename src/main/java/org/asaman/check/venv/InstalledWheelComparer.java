@@ -17,8 +17,11 @@ import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.check.rules.FindingCollector;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelPath;
+import org.asaman.formats.wheel.WheelRecordFile;
 import org.asaman.gate.facts.FindingType;
 import org.asaman.gate.facts.VerificationFinding;
+import org.asaman.gate.facts.VerificationFindingDetail;
+import org.asaman.host.process.OperatingSystem;
 
 /// Compares the files in a wheel with their installed copies in a virtual environment.
 public final class InstalledWheelComparer {
@@ -40,6 +43,12 @@ public final class InstalledWheelComparer {
                 .filter(path -> !distInfo.isInstallerMetadata(path))
                 .ifPresent(path -> {
                   installPaths.add(path);
+                  // pip takes the bit from the wheel, while the uv of a sync always sets it.
+                  if (WheelPath.of(member).scheme() == WheelPath.Scheme.SCRIPTS
+                      && distInfo.isInstalledByAsaman()) {
+                    checkExecutable(environment, path)
+                        .ifPresent(finding -> findingsByPath.put(path, finding));
+                  }
                   if (!environment.files().hasHash(path, sha256)) {
                     differingPathsByMember.put(member, path);
                   }
@@ -49,6 +58,34 @@ public final class InstalledWheelComparer {
         differingPathsByMember.forEach((member, path) -> checkInstalledFile(archive, member, path));
       }
     }
+  }
+
+  /// Whether a package was installed from this wheel, going by its `RECORD` and not by its files.
+  public static boolean isInstalledFrom(InstalledDistInfo distInfo, WheelFileHashes wheel) {
+    Map<String, WheelRecordFile.Entry> recorded = distInfo.readHashedEntries();
+    return wheel.sha256ByPath().entrySet().stream()
+        .allMatch(member ->
+            resolveInstallPath(member.getKey(), distInfo.sitePackagesPath()).stream()
+                // An installer rewrites the first line of a script.
+                .filter(path ->
+                    !distInfo.isInstallerMetadata(path)
+                        && !path.startsWith(VirtualEnvironment.scriptsDirectory()))
+                .allMatch(path ->
+                    recorded.containsKey(path) && recorded.get(path).hasSha256(member.getValue())));
+  }
+
+  /// Returns a finding if a command has lost its executable bit.
+  static Optional<VerificationFinding> checkExecutable(
+      VirtualEnvironment environment, String path) {
+    return Optional.of(path)
+        .filter(_ ->
+            !OperatingSystem.isWindows()
+                && environment.files().isRegularFile(path)
+                && !environment.files().stat(path).isExecutable())
+        .map(_ ->
+            environment
+                .createFinding(FindingType.INSTALLED_CHANGED, path)
+                .withMessageDetail(new VerificationFindingDetail.Remark("it is not executable")));
   }
 
   /// Returns the paths that installing the wheel would write, relative to `site-packages`.

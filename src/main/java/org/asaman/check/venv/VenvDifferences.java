@@ -95,7 +95,22 @@ public record VenvDifferences(
         verifier.overwrittenFiles());
   }
 
-  private static boolean isBytecode(VerificationFinding finding) {
+  /// Returns a copy that counts these releases as intact.
+  public VenvDifferences without(Set<Release> releases) {
+    Map<Release, List<VerificationFinding>> others = new TreeMap<>(findingsByRelease);
+    others.keySet().removeAll(releases);
+    return new VenvDifferences(
+        others,
+        strayFiles,
+        strayDataFiles,
+        staleBytecode,
+        configProblem,
+        hasKnownInterpreter,
+        uncheckedStartupFiles,
+        overwrittenFiles);
+  }
+
+  public static boolean isBytecode(VerificationFinding finding) {
     return finding.type() != FindingType.INSTALLED_REMOVED
         && finding.path().matches("(.*/)?__pycache__/[^/]+\\.pyc");
   }

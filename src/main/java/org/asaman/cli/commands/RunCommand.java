@@ -3,15 +3,22 @@ package org.asaman.cli.commands;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.cli.terminal.ExitCode;
 import org.asaman.formats.config.OptionSetting;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.report.JsonReportFormatter;
+import org.asaman.sync.Sync;
 import org.asaman.sync.SyncReport;
+import org.asaman.sync.SyncResult;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,23 +30,87 @@ import picocli.CommandLine.Parameters;
     header = "Sync if needed, and run a command in the environment.",
     description =
         "Prints nothing if the environment is up to date, and runs nothing if the sync fails."
-            + " Options before COMMAND are those of `asaman sync` that install, and everything after it"
-            + " belongs to the command. Once the command has started, the exit code is its own.",
+            + " Like `uv run`, it saves no option, and keeps what you added or edited. Everything after COMMAND"
+            + " belongs to it. Once the command has started, the exit code is its own.",
     exitCodeList = {"0:the command succeeded", "1:the sync failed, or the command exited with 1"},
     footer = {
       "asaman run pytest -x                 run a command on your own wheels",
       "asaman run script.py                 run a Python script",
+      "asaman run --group lint ruff check   add a group for this run",
       "asaman run --locked --no-dev serve   install what was committed, and run"
     })
 public final class RunCommand extends SyncCommand {
+  /// The options that `asaman sync` would save in the settings, apart from groups and extras.
+  private static final Pattern SAVED_OPTION_PATTERN =
+      Pattern.compile(
+          "--(only-binary|no-binary|python|platform|(no-)?hermetic|toolchain|output|no-hash|repair|plat|strip|build-deps|source-date-epoch|exclude-newer)(=.*)?");
+
   private static final String FILE_OPTION = "--requirement";
 
   /// The document that the launcher reads from standard output after a successful sync.
   ///
   /// @param environment the absolute path of the virtual environment
-  /// @param commandLength how many of the last arguments are the command. The launcher has their
-  ///   exact bytes, which Java may be unable to decode
-  record Launch(String environment, int commandLength) {}
+  /// @param notice a line to print before each command, or `""`
+  record Launch(String environment, String notice) {
+    static Launch of(SyncReport report) {
+      List<String> edited =
+          report.environment().stream()
+              .flatMap(environment -> environment.kept().editedFiles().stream())
+              .map(DisplayTextSanitizer::escape)
+              .toList();
+      return new Launch(
+          report.environmentPath().orElse(""),
+          edited.isEmpty()
+              ? ""
+              : "note: keeping the edited "
+                  + ProblemFormatter.abbreviateList(edited, 3)
+                  + "; `asaman sync` restores your wheels");
+    }
+  }
+
+  /// The options that the launcher applies and removes. They are here for the help.
+  static final class LauncherOptions {
+    @Option(
+        names = {"-m", "--module"},
+        description = "Run COMMAND as a Python module.")
+    boolean module;
+
+    @Option(
+        names = {"-s", "--script"},
+        description = "Run COMMAND as a Python script.")
+    boolean script;
+
+    @Option(
+        names = "--env-file",
+        paramLabel = "FILE",
+        description = "Give the command the variables of this file. May be repeated.")
+    List<String> envFiles = List.of();
+
+    @Option(names = "--no-env-file", description = "Ignore `--env-file` and UV_ENV_FILE.")
+    boolean noEnvFile;
+
+    @Option(
+        names = "--project",
+        paramLabel = "DIR",
+        description = "Use the project in this directory.")
+    String project = "";
+
+    @Option(
+        names = "--directory",
+        paramLabel = "DIR",
+        description = "Change to this directory first.")
+    String directory = "";
+
+    @Option(
+        names = "--frozen",
+        description = "Has no effect, as asaman never changes your lock file.")
+    boolean frozen;
+  }
+
+  @Mixin LauncherOptions launcherOptions = new LauncherOptions();
+
+  @Option(names = "--no-sync", description = "Run the command in the environment as it is.")
+  boolean noSync;
 
   @Parameters(
       paramLabel = "COMMAND",
@@ -63,7 +134,12 @@ public final class RunCommand extends SyncCommand {
             .getFirst());
     // The first two install nothing. The others read standard input or take an optional value, both
     // of which belong to the command.
-    removeOptions("--dry-run", "--no-install", "--accept", "--reason", "--upgrade", "--check-all");
+    removeOptions(
+        "--dry-run", "--no-install", "--accept", "--reason", "--upgrade", "--check-all", "--fix");
+    setOptionDescription("--no-dev", "Do not install the `dev` dependency group.");
+    setOptionDescription(
+        "--locked",
+        "Fail if a committed file would change, and make the environment exact, as `asaman sync --locked` does.");
     spec.parser().stopAtPositional(true);
   }
 
@@ -83,7 +159,25 @@ public final class RunCommand extends SyncCommand {
   @Override
   public Integer call() throws InterruptedException {
     console.reserveStdout();
-    return super.call();
+    if (!noSync) {
+      return super.call();
+    }
+    console.printJson(
+        JsonReportFormatter.serialize(
+            runWithBuildService(
+                commonOptions,
+                (service, _) -> {
+                  SyncResult.Located located =
+                      Sync.locate(createSyncRequest(projectLayout.get()), service);
+                  Launch launch = new Launch(located.environment().toString(), "");
+                  located
+                      .inputs()
+                      .ifPresent(inputs ->
+                          SyncReplay.of(inputs, launch, /* isExact= */ false, console, _ -> {})
+                              .save(service.store(), /* forSync= */ false, /* forRun= */ true));
+                  return launch;
+                })));
+    return ExitCode.OK;
   }
 
   @Override
@@ -101,7 +195,11 @@ public final class RunCommand extends SyncCommand {
 
   @Override
   void onSynced(SyncReport report) {
-    Launch launch = new Launch(report.environmentPath().orElseThrow(), command.size());
-    console.printJson(JsonReportFormatter.serialize(launch));
+    console.printJson(JsonReportFormatter.serialize(Launch.of(report)));
+  }
+
+  @Override
+  List<String> unsavableOptions() {
+    return formatMatchedOptions().stream().filter(SAVED_OPTION_PATTERN.asMatchPredicate()).toList();
   }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -205,6 +204,11 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
     return parseResult().originalArgs().stream();
   }
 
+  /// Returns the typed options that a sync would save, if this command must not save them.
+  List<String> unsavableOptions() {
+    return List.of();
+  }
+
   /// Runs after a successful sync.
   void onSynced(SyncReport report) {}
 
@@ -392,6 +396,7 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
                 commonOptions.quiet,
                 this::createSyncRequest,
                 redactCommandLine(),
+                unsavableOptions(),
                 checkAllOption.enabled
                     ? UpdateScope.ALL
                     : commandToRun().isEmpty() ? UpdateScope.PENDING : UpdateScope.NEW,
@@ -399,13 +404,18 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
             .run(projectLayout.get(), /* silentIfIdle= */ !commandToRun().isEmpty());
     if (result.nextRun().isPresent()) {
       SyncResult.NextRun next = result.nextRun().get();
-      // `asaman run` would read the FILE of `asaman sync FILE` as its command.
-      boolean suitsRun = !noInstall && (inputFileOption.isEmpty() || !commandToRun().isEmpty());
-      SyncReplay.of(next, console, output -> printNextRun(next, output))
-          .save(
-              service.store(),
-              next.repeatsSync(),
-              suitsRun ? OptionalInt.of(commandToRun().size()) : OptionalInt.empty());
+      boolean isExact =
+          next.report()
+              .environment()
+              .filter(environment -> environment.kept().isExact())
+              .isPresent();
+      SyncReplay.of(
+              next.inputs(),
+              RunCommand.Launch.of(next.report()),
+              isExact,
+              console,
+              output -> printNextRun(next, output))
+          .save(service.store(), next.repeatsSync(), /* forRun= */ !noInstall);
     }
     if (!skippedChecks.isEmpty()) {
       progress.warn(
@@ -487,6 +497,9 @@ public sealed class SyncCommand extends AbstractCliCommand permits RunCommand {
                 wheelhouses.stream().map(SyncCommand::parseWheelhouseUrl).toList(), !noBuild));
     repairOptions.requireRepairForPlat(
         request.build(), BuildLockOptions.newHermetic(List.of(), List.of()));
+    if (!locked && !commandToRun().isEmpty()) {
+      return request.forRun();
+    }
     if (isFirstSync(layout)) {
       return request.withoutDefaultGroups(
           part.excludedGroups().stream()

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import org.asaman.formats.snapshot.FileChangeProbe;
 import org.asaman.host.cache.DiskCacheStore;
 import org.asaman.host.cache.RunInputs;
 import org.asaman.host.cache.TreeSnapshot;
-import org.asaman.sync.SyncResult;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The cached output of a sync that has nothing to do. While the inputs are unchanged, the Python
@@ -29,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// `src/python/asaman/replay.py` reads these fields as JSON, so change both together.
 ///
 /// @param context a hash of the inputs that only the launcher checks, and the date
-/// @param environment the absolute path of the virtual environment; empty with `--no-install`
+/// @param isExact whether `--locked` would leave the environment as it is
 /// @param variablePattern a regular expression for the names of the hashed environment variables
 /// @param fileTimes the ctime of each path that is no folder, in nanoseconds
 /// @param types the result of a [FileChangeProbe.FileType] for each path
@@ -37,7 +35,8 @@ record SyncReplay(
     String context,
     String stdout,
     String stderr,
-    String environment,
+    RunCommand.Launch launch,
+    boolean isExact,
     String variablePattern,
     String variableHash,
     Map<String, Long> fileTimes,
@@ -51,16 +50,14 @@ record SyncReplay(
 
   /// Caches this for `asaman run` with the same options, and also for the same `asaman sync`,
   /// unless that has something to try again.
-  ///
-  /// @param commandLength the number of arguments after the options, or empty if no `asaman run`
-  ///   can have these options. The launcher does not know which options take a value, so it passes
-  ///   a key for each possible number
-  void save(DiskCacheStore store, boolean forSync, OptionalInt commandLength) {
+  void save(DiskCacheStore store, boolean forSync, boolean forRun) {
     byte[] json = JsonMapper.shared().writeValueAsBytes(this);
     if (forSync) {
       save(store, "asaman.replay.key", json);
     }
-    commandLength.ifPresent(length -> save(store, "asaman.replay.run." + length, json));
+    if (forRun) {
+      save(store, "asaman.replay.run", json);
+    }
   }
 
   /// Callers with other variables, such as an editor and a shell, each keep a snapshot. The
@@ -82,12 +79,16 @@ record SyncReplay(
   /// Describes what the next sync would do if nothing changes.
   ///
   /// @param printer prints the output of that sync to the given console
-  static SyncReplay of(SyncResult.NextRun next, Console console, Consumer<Console> printer) {
+  static SyncReplay of(
+      RunInputs.Snapshot inputs,
+      RunCommand.Launch launch,
+      boolean isExact,
+      Console console,
+      Consumer<Console> printer) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     printer.accept(
         console.redirectTo(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8)));
-    RunInputs.Snapshot inputs = next.inputs();
     Map<String, Long> fileTimes = new LinkedHashMap<>();
     Map<String, Long> folderTimes = new LinkedHashMap<>();
     Map<String, String> types = new LinkedHashMap<>();
@@ -106,7 +107,7 @@ record SyncReplay(
     // The launcher stops at the first change, so the environment comes last.
     for (var entry :
         inputs.trees().entrySet().stream()
-            .sorted(Comparator.comparing(entry -> entry.getValue().stats().size()))
+            .sorted(Comparator.comparingInt(entry -> entry.getValue().stats().size()))
             .toList()) {
       TreeSnapshot tree = entry.getValue();
       types.putIfAbsent(entry.getKey().toString(), tree.rootType());
@@ -121,7 +122,8 @@ record SyncReplay(
         System.getProperty("asaman.replay.context", ""),
         out.toString(UTF_8),
         err.toString(UTF_8),
-        next.report().environmentPath().orElse(""),
+        launch,
+        isExact,
         inputs.variablePattern(),
         inputs.variableDigest().hash(),
         fileTimes,

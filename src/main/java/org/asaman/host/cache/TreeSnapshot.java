@@ -25,7 +25,7 @@ import org.asaman.formats.snapshot.UnixFileStat;
 ///   [FileChangeProbe.FileType])
 /// @param stats the state of each real path, the top-level one first. A program cannot set a ctime,
 ///   and a folder gets a new one when an entry is added or removed
-/// @param linkTimes the ctime of the target of each link
+/// @param linkTimes the ctime of the target of each link, or 0 for a broken link
 public record TreeSnapshot(
     String rootType, SequencedMap<Path, UnixFileStat> stats, Map<Path, Long> linkTimes) {
   /// Takes a snapshot of `root`. Returns empty if the file system has no ctimes, or if they are too
@@ -90,7 +90,7 @@ public record TreeSnapshot(
     private boolean add(Path path, UnixFileStat stat) throws IOException {
       stats.put(path, stat);
       if (stat.isSymlink()) {
-        linkTimes.put(path, UnixFileStat.ofTarget(path).ctime());
+        linkTimes.put(path, InputFile.asOfNow(path).stat().orElse(UnixFileStat.NONE).ctime());
       } else if (stat.isDirectory()) {
         for (Path entry :
             stat.equals(earlier.get(path)) && !mayHaveChanged.test(path)

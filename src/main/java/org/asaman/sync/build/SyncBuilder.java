@@ -100,7 +100,7 @@ public record SyncBuilder(
     }
     if (unloadable.isEmpty()) {
       new WriteStep(engine, log).writeLock(results.plan());
-    } else if (!request.locked() && !request.kind().equals(request.kind().oldestFirst())) {
+    } else if (request.savesFiles() && !request.kind().equals(request.kind().oldestFirst())) {
       log.note(
           Message.of("reordering your Python versions, so that the oldest one builds first")
               .withCause(

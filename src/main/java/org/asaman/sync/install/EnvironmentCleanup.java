@@ -113,7 +113,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     }
   }
 
-  private static void delete(Path path) {
+  static void delete(Path path) {
     try {
       RecursiveDeleter.delete(path);
     } catch (IOException e) {

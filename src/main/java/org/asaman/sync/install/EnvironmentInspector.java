@@ -152,6 +152,11 @@ final class EnvironmentInspector {
     }
     // Files that still match their own `RECORD` come from an earlier wheel of the same version.
     if (environment.listFilesIfUnmodified(release).isEmpty()
+        || findWheel(release.name())
+            .filter(wheel ->
+                claim.guard().readState().wheels().containsValue(wheel.digest().hash())
+                    && drift.findingsByRelease().containsKey(release))
+            .isPresent()
         || drift.findingsByRelease().getOrDefault(release, List.of()).stream()
             .anyMatch(finding -> finding.type() == FindingType.INSTALLED_BYTECODE)) {
       return State.MODIFIED;
@@ -182,7 +187,7 @@ final class EnvironmentInspector {
       // The project is installed in editable mode but should not be, or the other way round.
       return State.OUTDATED;
     }
-    if (drift.findingsByRelease().containsKey(release)) {
+    if (manifest.isAltered(environment, drift, release)) {
       return State.MODIFIED;
     }
     LocalProjectInputs inputs =

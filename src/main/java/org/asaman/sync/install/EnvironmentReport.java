@@ -18,4 +18,14 @@ public record EnvironmentReport(
     List<String> startup,
     List<OverwrittenFile> overwritten,
     List<String> dataFiles,
-    List<String> missingDependencies) {}
+    List<String> missingDependencies,
+    Kept kept) {
+  /// What `asaman run` has left as it is, and a sync would not.
+  ///
+  /// @param editedFiles their paths from `site-packages`
+  public record Kept(List<String> editedFiles, boolean hasAdditions) {
+    public boolean isExact() {
+      return editedFiles.isEmpty() && !hasAdditions;
+    }
+  }
+}

@@ -170,7 +170,9 @@ record Guard(Path site, SyncRequest request) {
                 + "\n"
                 + String.join("\n", files.keySet())
             : "";
-    if (!read(site.resolve(GuardFiles.TIMES)).equals(text)) {
+    // The file only saves time, so a read-only environment does without it.
+    if (!read(site.resolve(GuardFiles.TIMES)).equals(text)
+        && Files.isWritable(site.resolve(GuardFiles.PACKAGE))) {
       write(site.resolve(GuardFiles.TIMES), text);
     }
   }

@@ -10,7 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.check.input.venv.VirtualEnvironment;
+import org.asaman.check.venv.VenvDifferences;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
@@ -47,6 +49,11 @@ final class InstallManifest {
   /// directory, such as `_version.py`.
   private final Map<String, Set<String>> generated = new TreeMap<>();
 
+  /// The files that the last build of a local project installed, and that asaman cannot explain by
+  /// the project's source, such as the import hook of a backend. Each follows its package's
+  /// identity.
+  private final Set<String> unexplained = new TreeSet<>();
+
   /// Reads the manifest. A missing or corrupt file counts as empty.
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST_FILE_NAME);
@@ -58,6 +65,7 @@ final class InstallManifest {
       JsonNode root = JsonMapper.shared().readTree(saved);
       root.path("packages").forEachEntry((name, entries) -> packages.put(name, strings(entries)));
       files.addAll(strings(root.path("files")));
+      unexplained.addAll(strings(root.path("unexplained")));
       root.path("generated").forEachEntry((folder, paths) -> generated.put(folder, strings(paths)));
     } catch (JacksonException _) {
       packages.clear();
@@ -141,6 +149,27 @@ final class InstallManifest {
     return PortablePath.relativize(PathCanonicalizer.of(file.resolveSibling("")), project);
   }
 
+  /// Whether a local project has a finding that a new build might mend.
+  boolean isAltered(VirtualEnvironment environment, VenvDifferences drift, Release release) {
+    return drift.findingsByRelease().containsKey(release)
+        && !(listFindings(environment, drift, release).allMatch(unexplained::contains)
+            && environment.listFilesIfUnmodified(release).isPresent());
+  }
+
+  /// Notes the findings that remain after the local projects were built. [#finish] saves them.
+  void setUnexplained(
+      VirtualEnvironment environment, VenvDifferences drift, List<Release> projects) {
+    unexplained.clear();
+    projects.forEach(
+        release -> listFindings(environment, drift, release).forEach(unexplained::add));
+  }
+
+  private static Stream<String> listFindings(
+      VirtualEnvironment environment, VenvDifferences drift, Release release) {
+    return drift.findingsByRelease().getOrDefault(release, List.of()).stream()
+        .map(finding -> identity(environment, release) + " " + finding.path());
+  }
+
   /// Saves the releases and files that are about to change, so an interrupted run can resume.
   void begin(List<Release> releases, List<String> members) {
     releases.forEach(
@@ -172,6 +201,9 @@ final class InstallManifest {
 
   private void save() {
     Map<String, Object> fields = new TreeMap<>(Map.of("packages", packages, "files", files));
+    if (!unexplained.isEmpty()) {
+      fields.put("unexplained", unexplained);
+    }
     if (!generated.isEmpty()) {
       fields.put("generated", generated);
     }

@@ -63,12 +63,17 @@ public final class InstallStep {
 
   private final BuildPlanner planner;
   private final SyncProject project;
+  private final SyncProject saved;
   private final SyncRequest request;
   private final InstallTarget target;
   private final PythonInterpreter python;
   private final SyncLog log;
   private final InterpreterFilteredRequirements input;
   private final WheelsToInstall wanted;
+
+  /// How many of the wanted wheels the options select. `asaman run` keeps the others.
+  private final int selectedCount;
+
   private final WheelHasher hasher;
   private final ProjectEnvironment venv;
   private final EnvironmentInstaller installer;
@@ -77,6 +82,7 @@ public final class InstallStep {
   private final Lazy<UvSettings> uvSettings;
   private final FileFactCache fileFacts;
   private VirtualEnvironment environment;
+  private boolean hasRemovedFiles;
 
   /// The packages that other tools installed in a shared environment. asaman never removes them.
   private final Set<ProjectName> foreign;
@@ -92,9 +98,12 @@ public final class InstallStep {
   private final List<Release> deleted = new ArrayList<>();
 
   /// Selects the wheels for the environment's Python, and then creates the environment if needed.
+  ///
+  /// @param saved the project without the groups that only this run adds, which the guard ignores
   public InstallStep(
       WheelBuildService engine,
       SyncPlan plan,
+      SyncProject saved,
       InstallTarget target,
       WheelHasher hasher,
       SyncLog log) {
@@ -106,9 +115,10 @@ public final class InstallStep {
     this.hasher = hasher;
     this.log = log;
     this.project = plan.project();
+    this.saved = saved;
     target.requireNoConflict(plan);
     this.input = planner.inputFiles().selectAllowingUnhashed(request.input(), python.markers());
-    this.wanted = target.selectWheels(plan);
+    WheelsToInstall selected = target.selectWheels(plan);
     if (target.replacesEnvironment()) {
       Path folder = target.environment().folder();
       VirtualEnvironment old = VirtualEnvironment.of(folder);
@@ -128,6 +138,9 @@ public final class InstallStep {
     this.manifest = new InstallManifest(venv.folder(), request.input());
     this.fileFacts = new FileFactCache(planner.resources().store(), "hashes", venv.folder());
     this.environment = readEnvironment(/* fully= */ true);
+    this.selectedCount = selected.files().size();
+    this.wanted =
+        request.isRun() ? target.selectWheelsKeeping(plan, environment.releases()) : selected;
     this.foreign =
         environment.releases().stream()
             .filter(release ->
@@ -175,7 +188,14 @@ public final class InstallStep {
       environment = readEnvironment();
     }
     Map<Release, WheelFileHashes> expected = hasher.readAll(wanted.files());
-    WheelClaim claim = WheelClaim.of(environment, project, input, wanted, hasher);
+    WheelClaim claim =
+        WheelClaim.of(
+            environment,
+            saved,
+            saved.files().selectAllowingUnhashed(request.input(), python.markers()),
+            wanted,
+            hasher);
+    Predicate<Release> mustGo = request.isRun() ? claim.findRefused() : _ -> true;
     List<LocalProjectInputs> projects =
         local.folders().stream()
             .map(folder ->
@@ -183,8 +203,13 @@ public final class InstallStep {
                     folder, planner.resources().environment(), manifest, log.memory()))
             .toList();
     for (int round = 0; ; round++) {
-      VenvDifferences drift =
-          VenvDifferences.compute(environment, expected, request.output(), python);
+      LocalChanges changes =
+          new LocalChanges(
+              environment,
+              VenvDifferences.compute(environment, expected, request.output(), python));
+      Map<Release, List<String>> edited =
+          request.isRun() ? changes.findEditedPackages(expected) : Map.of();
+      VenvDifferences drift = changes.drift().without(edited.keySet());
       EnvironmentCleanup cleanup = new EnvironmentCleanup(environment, manifest);
       List<VerificationFinding> strays = cleanup.removeStrays(drift);
       List<Release> others =
@@ -196,8 +221,9 @@ public final class InstallStep {
           round == 0 ? findProjectsToInstall(projects, drift) : List.of();
       List<LocalProjectFolder> undecided =
           round == 0 ? findProjectsForUvToCheck(local, folders) : List.of();
-      List<Release> obsolete =
+      List<Release> extraneous =
           unplanned.toRemove(environment, others, manifest, venv.isProjectLocal());
+      List<Release> obsolete = extraneous.stream().filter(mustGo).toList();
       boolean hasWork =
           round < MAX_ROUNDS
               && !(obsolete.isEmpty()
@@ -213,13 +239,23 @@ public final class InstallStep {
                 .toList());
       }
       if (hasWork) {
-        apply(obsolete, wheels, folders, claim);
+        apply(obsolete, wheels, folders, claim, changes);
       }
       if (installLocal(undecided, OwnProjectInstaller.Rebuild.IF_UV_FINDS_IT_OUTDATED) || hasWork) {
         continue;
       }
       if (round < MAX_ROUNDS && !drift.staleBytecode().isEmpty()) {
         // That bytecode is deleted by now, but its findings are still in `drift`.
+        environment = readEnvironment();
+        continue;
+      }
+      List<VerificationFinding> code =
+          strays.stream().filter(stray -> !drift.strayDataFiles().contains(stray)).toList();
+      if (round < MAX_ROUNDS
+          && !request.isRun()
+          && !venv.isShared()
+          && changes.removeGenerated(code, expected.keySet(), planner.resources().store(), log)) {
+        hasRemovedFiles = true;
         environment = readEnvironment();
         continue;
       }
@@ -234,7 +270,10 @@ public final class InstallStep {
       requireClean(
           drift,
           wheels,
-          strays.stream().filter(stray -> !drift.strayDataFiles().contains(stray)).toList());
+          code.stream()
+              .filter(strays::contains)
+              .filter(stray -> !request.isRun() || stray.type() == FindingType.INSTALLED_PYTHON)
+              .toList());
       if (LocalPackages.installed(environment, local.folders()).stream()
           .anyMatch(release -> uvSettings.get().reinstalls(release.name()))) {
         log.memory().markUncacheable();
@@ -242,10 +281,19 @@ public final class InstallStep {
       for (LocalProjectInputs inputs : projects) {
         inputs.finish(installedFrom(inputs.folder()).anyMatch(added::contains));
       }
+      manifest.setUnexplained(
+          environment, drift, LocalPackages.installed(environment, local.folders()));
       manifest.finish(environment, this::isOurs);
       claim.guard().saveTimes(claim.state(), environment);
       unplanned.warn(environment, others, planner.listener());
-      return report(drift, legacy.links(), strays, unplanned.findMissing(environment, wanted));
+      return report(
+          drift,
+          legacy.links(),
+          strays,
+          unplanned.findMissing(environment, wanted),
+          new EnvironmentReport.Kept(
+              edited.values().stream().flatMap(List::stream).toList(),
+              !extraneous.isEmpty() || !code.isEmpty() || wanted.files().size() > selectedCount));
     }
   }
 
@@ -257,7 +305,7 @@ public final class InstallStep {
         .filter(inputs ->
             installedFrom(inputs.folder())
                 .allMatch(release ->
-                    drift.findingsByRelease().containsKey(release)
+                    manifest.isAltered(environment, drift, release)
                         || uvSettings.get().reinstalls(release.name())
                         || inputs.needsReinstall(environment, release)))
         .map(LocalProjectInputs::folder)
@@ -292,7 +340,8 @@ public final class InstallStep {
       VenvDifferences drift,
       List<LegacyEditables.EggLink> links,
       List<VerificationFinding> data,
-      Set<ProjectName> missing) {
+      Set<ProjectName> missing,
+      EnvironmentReport.Kept kept) {
     Stream<String> packages =
         environment.releases().stream()
             .filter(release ->
@@ -311,14 +360,16 @@ public final class InstallStep {
             .filter(name ->
                 links.stream().noneMatch(link -> ProjectName.normalize(link.name()).equals(name)))
             .sorted()
-            .toList());
+            .toList(),
+        kept);
   }
 
   private void apply(
       List<Release> obsolete,
       List<WheelFile> wheels,
       List<LocalProjectFolder> folders,
-      WheelClaim claim)
+      WheelClaim claim,
+      LocalChanges changes)
       throws InterruptedException {
     // The package manager runs the environment's Python, which executes any installed `.pth` file.
     // So install the wheels afterwards, unless the manager itself lives in this environment.
@@ -337,9 +388,12 @@ public final class InstallStep {
                 obsolete.contains(release) || (withManager && wanted.has(release.name())))
             .toList();
     List<String> files = new ArrayList<>();
-    environment.releases().stream()
-        .filter(release -> removed.contains(release) || replaced.contains(release.name()))
-        .forEach(release -> files.addAll(environment.listInstalledFiles(release)));
+    List<Release> outgoing =
+        environment.releases().stream()
+            .filter(release -> removed.contains(release) || replaced.contains(release.name()))
+            .toList();
+    changes.saveEdits(outgoing, planner.resources().store(), log);
+    outgoing.forEach(release -> files.addAll(environment.listInstalledFiles(release)));
     wheels.forEach(wheel ->
         files.addAll(InstalledWheelComparer.listFilesToInstall(environment, hasher.read(wheel))));
     manifest.begin(
@@ -359,9 +413,8 @@ public final class InstallStep {
       // The build of a local project may import the wheels, so the guard must know them first.
       claim.write(unmarked, touched::add);
     }
-    if (!installLocal(folders, OwnProjectInstaller.Rebuild.ALWAYS)) {
-      environment = readEnvironment();
-    }
+    environment = readEnvironment();
+    boolean _ = installLocal(folders, OwnProjectInstaller.Rebuild.ALWAYS);
   }
 
   /// Installs the user's local projects. If that changes the virtual environment, refreshes the
@@ -492,7 +545,7 @@ public final class InstallStep {
         before.stream()
             .filter(release -> !after.contains(release) || added.contains(release))
             .collect(Collectors.toSet());
-    if (!removed.isEmpty() || !added.isEmpty()) {
+    if (hasRemovedFiles || !removed.isEmpty() || !added.isEmpty()) {
       log.report(new SyncChange.Installed(venv.folder(), removed, added));
     }
   }

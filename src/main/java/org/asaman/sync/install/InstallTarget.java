@@ -1,8 +1,12 @@
 package org.asaman.sync.install;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.asaman.build.lock.file.MultiTargetBuildLock;
 import org.asaman.build.plan.BuildPlanner;
 import org.asaman.build.service.WheelBuildService;
@@ -12,6 +16,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.host.event.ProgressListener;
 import org.asaman.host.platform.LinuxTargetPlatform;
@@ -138,14 +144,35 @@ public record InstallTarget(
         plan.request().installer());
   }
 
+  /// Like [#selectWheels(SyncPlan)], and also for the project's other packages that are installed.
+  /// `asaman run` keeps those, so they too must be the project's wheels.
+  WheelsToInstall selectWheelsKeeping(SyncPlan plan, List<Release> installed) {
+    List<RequirementLine> selected = new ArrayList<>(selectLines(plan));
+    Map<Optional<ProjectName>, List<RequirementLine>> others =
+        listBuiltLines(plan).stream().collect(Collectors.groupingBy(RequirementLine::project));
+    selected.forEach(line -> others.remove(line.project()));
+    for (Release release : installed) {
+      List<RequirementLine> candidates =
+          Objects.requireNonNullElse(others.remove(Optional.of(release.name())), List.of());
+      // Conflicting extras lock several versions.
+      candidates.stream()
+          .filter(line -> candidates.size() == 1 || line.allows(release))
+          .findFirst()
+          .ifPresent(selected::add);
+    }
+    return selectWheels(plan, selected);
+  }
+
+  private List<RequirementLine> listBuiltLines(SyncPlan plan) {
+    return plan.project()
+        .files()
+        .selectAllowingUnhashed(plan.request().input(), python.markers())
+        .lines();
+  }
+
   /// Returns the requirements that are installed from wheels.
   List<RequirementLine> selectLines(SyncPlan plan) {
-    List<RequirementLine> built =
-        plan.project()
-            .files()
-            .selectAllowingUnhashed(plan.request().input(), python.markers())
-            .lines();
-    return built.stream().filter(part.toPredicate(lines)).toList();
+    return listBuiltLines(plan).stream().filter(part.toPredicate(lines)).toList();
   }
 
   /// Returns which virtual environment a sync would create or update, for `--dry-run`.

@@ -1,5 +1,7 @@
 package org.asaman.sync.install;
 
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -108,6 +110,15 @@ public record ProjectEnvironment(
     return findSitePackages()
         .filter(site -> OperatingSystem.isWindows() || FileAccessTracker.isDirectory(site))
         .isPresent();
+  }
+
+  /// Returns the absolute path of the environment, and throws if there is none.
+  public Path requireExisting() {
+    throwUsageIf(
+        !exists(),
+        "there is no virtual environment at " + folder(),
+        Hint.of("run `asaman sync` first, or omit `--no-sync` and UV_NO_SYNC"));
+    return folder().toAbsolutePath().normalize();
   }
 
   /// Throws unless the environment's path is unused, or holds a partly created environment.

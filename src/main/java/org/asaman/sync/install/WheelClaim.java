@@ -7,8 +7,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.asaman.check.input.venv.InstalledDistInfo;
 import org.asaman.check.input.venv.VirtualEnvironment;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.host.project.InterpreterFilteredRequirements;
 import org.asaman.sync.read.SyncProject;
@@ -29,7 +32,27 @@ record WheelClaim(Guard guard, GuardState state, Set<String> distInfos) {
     }
     Path site = environment.sitePackages();
     Guard guard = new Guard(site, project.request());
-    return new WheelClaim(guard, guard.describe(project.input(), input, wheels), wheels.keySet());
+    Set<ProjectName> synced =
+        input.lines().stream().flatMap(line -> line.project().stream()).collect(Collectors.toSet());
+    Map<String, String> guarded = new TreeMap<>(wheels);
+    wanted
+        .byName()
+        .forEach((name, entry) -> {
+          if (entry.line().project().isPresent() && !synced.contains(name)) {
+            hasher.findDistInfo(entry.wheel()).ifPresent(guarded::remove);
+          }
+        });
+    return new WheelClaim(guard, guard.describe(project.input(), input, guarded), wheels.keySet());
+  }
+
+  /// Tests whether an installed package that this sync does not install could not run: it is one of
+  /// the project's, or an earlier sync has stopped it. Call this before [#write].
+  Predicate<Release> findRefused() {
+    Set<String> synced = Set.copyOf(state.get(GuardState.Field.SYNCED));
+    Set<String> stopped = Set.copyOf(guard.readState().get(GuardState.Field.STOPPED));
+    return release ->
+        synced.contains(release.name().value())
+            || stopped.contains(release.name() + "==" + release.withoutLocal().version());
   }
 
   boolean isCurrent(VirtualEnvironment environment) {

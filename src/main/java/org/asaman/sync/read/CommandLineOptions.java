@@ -85,8 +85,10 @@ public record CommandLineOptions(
     } else {
       if (!named && stored.pythons().isEmpty()) {
         kind = kind.withPythons(List.of(firstPython().chooseHermetic(planner.listener())));
-      } else if (request.locked() && stored.minorVersions().containsAll(kind.minorVersions())) {
-        // With --locked, --python only picks the environment's Python, as in a CI matrix.
+      } else if ((request.locked() || request.isRun())
+          && stored.minorVersions().containsAll(kind.minorVersions())) {
+        // With --locked and in `asaman run`, --python only picks the environment's Python, as in a
+        // CI matrix.
         kind = kind.withPythons(stored.pythons());
       }
       if (request.locked() && stored.platforms().containsAll(kind.platforms())) {

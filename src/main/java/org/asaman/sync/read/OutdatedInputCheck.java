@@ -83,7 +83,7 @@ public record OutdatedInputCheck(SyncProject project, ProgressListener listener)
 
   private void checkSettings(SyncRequest request) {
     SettingsUpdate update = SettingsUpdate.of(project, request);
-    if (update.edits().isEmpty()) {
+    if (update.edits().isEmpty() || request.mode() == SyncRequest.Mode.RUN_UNSAVED) {
       return;
     }
     GroupAndExtraSelection stored = request.layout().storedChoice().selection();

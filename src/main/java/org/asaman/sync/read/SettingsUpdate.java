@@ -52,7 +52,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   /// Returns the settings that this sync must save; empty if the file stays unchanged.
   public static Optional<SettingsUpdate> pending(SyncProject project, SyncRequest request) {
     return Optional.of(of(project, request))
-        .filter(update -> !request.locked() && !update.edits().isEmpty());
+        .filter(update -> request.savesFiles() && !update.edits().isEmpty());
   }
 
   static SettingsUpdate of(SyncRequest request, Optional<MultiTargetBuildLock> lock) {

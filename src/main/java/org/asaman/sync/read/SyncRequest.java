@@ -55,6 +55,10 @@ public record SyncRequest(
     /// `--locked` changes no committed file.
     LOCKED,
     DEFAULT,
+    /// `asaman run` saves no option, and keeps what was added to the environment or edited there.
+    RUN,
+    /// Like [#RUN], with a group or extra that the settings lack. Its wheels stay in the cache.
+    RUN_UNSAVED,
     /// `--fix` also changes the settings of packages that fail to build.
     FIX
   }
@@ -128,9 +132,7 @@ public record SyncRequest(
   /// written the verified file, it does so unasked, as it writes the settings for review anyway.
   public boolean fixesBuilds() {
     return mode == Mode.FIX
-        || (mode == Mode.DEFAULT
-            && build.bundle().isEmpty()
-            && !FileAccessTracker.exists(verifiedFile()));
+        || (savesFiles() && build.bundle().isEmpty() && !FileAccessTracker.exists(verifiedFile()));
   }
 
   /// Returns a copy that also pins these packages again, as `--upgrade NAME` does.
@@ -177,7 +179,41 @@ public record SyncRequest(
   }
 
   public boolean locked() {
-    return mode != Mode.DEFAULT && mode != Mode.FIX;
+    return mode != Mode.DEFAULT && mode != Mode.FIX && !isRun();
+  }
+
+  /// Whether this is `asaman run` without `--locked`.
+  public boolean isRun() {
+    return mode == Mode.RUN || mode == Mode.RUN_UNSAVED;
+  }
+
+  /// Whether this run may update the project's settings and generated files.
+  public boolean savesFiles() {
+    return !locked() && mode != Mode.RUN_UNSAVED;
+  }
+
+  /// Returns the request of `asaman run`. It builds all that the settings select, and installs the
+  /// groups and extras of this request.
+  public SyncRequest forRun() {
+    GroupAndExtraSelection stored = layout.storedChoice().selection();
+    GroupAndExtraSelection named = build.packages().selection();
+    return stored.includes(named)
+        ? withSelectionAsPart().with(Mode.RUN)
+        : withSelection(stored.union(named), install.map(part -> part.withSelection(named)))
+            .with(Mode.RUN_UNSAVED);
+  }
+
+  /// Returns a copy without the groups and extras that [Mode#RUN_UNSAVED] adds.
+  public SyncRequest withSavedSelection() {
+    return mode != Mode.RUN_UNSAVED
+        ? this
+        : withSelection(
+                layout.storedChoice().selection(), install.map(_ -> PackageInstallFilter.ALL))
+            .with(Mode.RUN);
+  }
+
+  private SyncRequest with(Mode newMode) {
+    return new SyncRequest(layout, build, upgrade, kind, newMode, install, sources);
   }
 
   /// Whether this run may add pins to the build lock.

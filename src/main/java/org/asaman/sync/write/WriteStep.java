@@ -49,7 +49,7 @@ public record WriteStep(WheelBuildService engine, SyncLog log) {
   /// Writes the build lock if every package is pinned, and the file on disk is out of date.
   public void writeLock(SyncPlan plan) {
     SyncProject project = plan.project();
-    if (project.request().locked() || project.needsNewLock()) {
+    if (!project.request().savesFiles() || project.needsNewLock()) {
       return;
     }
     Path file = project.request().lockFile();

@@ -116,7 +116,7 @@ final class SettingsTables {
                 format(config.output().normalize())),
             Row.ofOption(
                 "wheels-from",
-                "Names the directories or servers from which `asaman sync` downloads [your team's built wheels](../concepts/sync.md#share-the-wheels).",
+                "Names the directories or servers from which `asaman sync` downloads [your team's built wheels](../concepts/sharing.md#share-the-wheels).",
                 "path or URL, or a list"),
             Row.ofOption(
                 "index-url",
@@ -226,7 +226,7 @@ final class SettingsTables {
                     + "; a first sync with `wheels-from` writes `\"auto\"`"),
             new Row(
                 "guard",
-                "Makes a synced environment [refuse the wheels of other installers](../concepts/sync.md#keep-published-wheels-out).",
+                "Makes a synced environment [refuse the wheels of other installers](../concepts/running.md#keep-published-wheels-out).",
                 "boolean",
                 format(config.usesGuard())),
             new Row(

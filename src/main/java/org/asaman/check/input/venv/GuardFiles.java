@@ -36,6 +36,16 @@ public final class GuardFiles {
       text := os.read(start, 4096), os.close(start), exec(text, {"sitedir": sitedir}))
       """;
 
+  /// The SHA-256 of each file as asaman 2.0.0 installed it.
+  private static final Map<String, String> OLD_CODE =
+      Map.of(
+          PACKAGE + "__init__.py",
+              "5829f4dfe51047d843e6d5d60bc8ad75d249d90262c7fd97b436fcf5301efe7d",
+          PACKAGE + "locks.py", "8d091898cb9507f42063d34fcf54f594832425b236c3fe48539425048be59bef",
+          PACKAGE + "refusal.py",
+              "b7c974fcd896d94fcf3c2d5da71557bf80e34599acff4f6e403f7a097e8cf893",
+          PACKAGE + "start.py", "9a5bb67a9899c359f9f2e341b2ca8056ab5d1fd51706ec9e75d491fe1de87163");
+
   private static final SequencedMap<String, String> CODE = readCode();
 
   private GuardFiles() {}
@@ -57,7 +67,8 @@ public final class GuardFiles {
   /// Returns true if a file at this path in `site-packages` is the guard's unchanged code.
   public static boolean isCode(String path, String sha256) {
     String text = CODE.get(path);
-    return text != null && Digest.ofUtf8(text).hash().equals(sha256);
+    return text != null
+        && (Digest.ofUtf8(text).hash().equals(sha256) || sha256.equals(OLD_CODE.get(path)));
   }
 
   public static boolean isData(String path) {

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -152,21 +154,38 @@ public record InstalledDistInfo(
   /// Returns the installed files that have a hash in the package's `RECORD`, or empty if any of
   /// them was modified or deleted.
   Optional<List<String>> listFilesIfUnmodified() {
-    List<WheelRecordFile.Entry> hashedEntries =
-        files
-            .readBytes(distInfoPath + "RECORD", MAX_RECORD_BYTES)
-            .map(InstalledDistInfo::parseRecord)
-            .orElse(List.of())
-            .stream()
-            .filter(entry -> !entry.hash().isEmpty())
-            .toList();
-    return !hashedEntries.isEmpty()
-            && hashedEntries.stream()
-                .allMatch(entry ->
-                    files.isRegularFile(toEnvironmentPath(entry.path()))
-                        && entry.hasSha256(files.sha256(toEnvironmentPath(entry.path()))))
-        ? Optional.of(hashedEntries.stream().map(entry -> toEnvironmentPath(entry.path())).toList())
-        : Optional.empty();
+    Map<String, WheelRecordFile.Entry> entries = readHashedEntries();
+    return Optional.of(List.copyOf(entries.keySet()))
+        .filter(paths ->
+            !paths.isEmpty()
+                && entries.entrySet().stream()
+                    .allMatch(entry ->
+                        files.isRegularFile(entry.getKey())
+                            && entry.getValue().hasSha256(files.sha256(entry.getKey()))));
+  }
+
+  /// Returns the entries of `RECORD` that have a hash, by their path in the environment.
+  public Map<String, WheelRecordFile.Entry> readHashedEntries() {
+    Map<String, WheelRecordFile.Entry> entries = new TreeMap<>();
+    files
+        .readBytes(distInfoPath + "RECORD", MAX_RECORD_BYTES)
+        .map(InstalledDistInfo::parseRecord)
+        .orElse(List.of())
+        .stream()
+        .filter(entry -> !entry.hash().isEmpty())
+        .forEach(entry -> entries.put(toEnvironmentPath(entry.path()), entry));
+    return entries;
+  }
+
+  /// Returns the files outside this directory whose content has changed since they were installed.
+  public List<String> listEditedFiles() {
+    return readHashedEntries().entrySet().stream()
+        .filter(entry ->
+            files.isRegularFile(entry.getKey())
+                && !entry.getKey().startsWith(distInfoPath)
+                && !entry.getValue().hasSha256(files.sha256(entry.getKey())))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static List<WheelRecordFile.Entry> parseRecord(byte[] content) {

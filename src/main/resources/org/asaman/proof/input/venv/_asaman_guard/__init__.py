@@ -1,7 +1,7 @@
 """Refuses the packages that another installer has put in place of your own wheels.
 
 `asaman sync` installs this guard, and `guard = false` in its settings removes it.
-start.py calls this module if anything has changed since the last sync. It imports little, because Python's start waits for it.
+start.py calls this module whenever anything has changed since the last sync. It imports little, because Python's start waits for it.
 """
 
 import os
@@ -35,6 +35,7 @@ class Sync:
 
     def __init__(self, section: str, is_unchanged: bool) -> None:
         self.fields = {key: values for key, *values in (line.split("\t") for line in section.split("\n"))}
+        self.synced, self.stopped = set(self["synced"]), set(self["stopped"])
         self.is_unchanged = is_unchanged
         self.is_same_lock: "bool | None" = is_unchanged or None
 
@@ -58,7 +59,7 @@ class Sync:
         return self.is_same_lock
 
     def may_refuse(self, name: str, version: str) -> bool:
-        return name in self["synced"] or f"{name}=={version}" in self["stopped"] or not self.has_same_lock()
+        return name in self.synced or f"{name}=={version}" in self.stopped or not self.has_same_lock()
 
 
 def is_installed_by_asaman(info: str) -> bool:
@@ -75,7 +76,7 @@ def check_packages(is_unchanged: bool) -> None:
             name, version = split_release(info)
             if name not in INSTALLERS and any(sync.may_refuse(name, version) for sync in syncs):
                 suspects.append(info)
-    if suspects:
-        from . import refusal
+    if suspects or "_asaman_guard.refusal" in sys.modules:
+        from .refusal import REFUSAL
 
-        sys.addaudithook(refusal.Refusal(syncs, suspects).audit)
+        REFUSAL.update(syncs, suspects)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import codecs
+import collections
 import functools
 import json
 import os
@@ -15,12 +16,15 @@ from . import Sync, normalize, read
 
 
 def is_synced(sync: Sync, name: str) -> bool:
-    return name in (sync["synced"] if sync.has_same_lock() else list_synced(sync))
+    return name in (sync.synced if sync.has_same_lock() else list_synced(sync))
 
 
-@functools.lru_cache(maxsize=None)
+@functools.lru_cache(maxsize=16)
 def list_synced(sync: Sync) -> set[str]:
-    """If the lock does not say which group needs a package, every package counts unless the last sync left it out."""
+    """If the lock does not say which group needs a package, every package counts unless the last sync left it out.
+
+    If the lock is damaged, the packages of the last sync count too.
+    """
     text = "\n".join(decode(read(path)) for path in sync["files"])
     is_toml = re.search(r"(?m)^\[\[packages?]]", text)
     try:
@@ -31,13 +35,14 @@ def list_synced(sync: Sync) -> set[str]:
 
             lock = tomllib.loads(text)
             return select_by_groups(sync, lock["package"]) if "metadata" in lock else select_from_uv(sync, lock)
-    except (ValueError, LookupError, TypeError, AttributeError):
-        pass  # A merge conflict is one cause.
+        is_damaged = "\0" in text or "\ufffd" in text or (not is_toml and sync["files"][0].endswith((".lock", ".toml")))
+    except Exception:
+        is_damaged = True  # A merge conflict is one cause, and deep nesting another.
     folder = os.path.dirname(sync["files"][0])
     for path in re.findall(r"(?m)^(?:-r|--requirement)[ =]*(\S+)", text):
         text += "\n" + decode(read(os.path.join(folder, path)))
     pattern = r'(?m)^name = "(.+)"' if is_toml else r'(?m)(?:^[ \t]*"?|egg=)(\w[\w.-]*)'
-    return set(map(normalize, re.findall(pattern, text))).difference(sync["unsynced"])
+    return set(map(normalize, re.findall(pattern, text))).difference(sync["unsynced"]).union(sync.synced if is_damaged else ())
 
 
 def decode(content: bytes) -> str:
@@ -71,8 +76,10 @@ def select_from_uv(sync: Sync, lock: dict[str, Any]) -> set[str]:
 
     manifest, packages = lock.get("manifest", {}), lock["package"]
     pending = manifest.get("requirements", []) + list_selected(sync["groups"], manifest.get("dependency-groups", {}))
+    members, by_name = set(manifest.get("members", [])), collections.defaultdict(list)
     for package in packages:
-        if package["name"] in manifest.get("members", []) or "." in package["source"].values():
+        by_name[package["name"]].append(package)
+        if package["name"] in members or "." in package["source"].values():
             pending += [{"name": package["name"], "extra": sync["extras"]}, *list_selected(sync["groups"], package.get("dev-dependencies", {}))]
     seen = set()
     while pending:
@@ -80,6 +87,6 @@ def select_from_uv(sync: Sync, lock: dict[str, Any]) -> set[str]:
         name, extras = dependency["name"], dependency.get("extra") or dependency.get("extras", [])
         if (name, *extras) not in seen:
             seen.add((name, *extras))
-            for package in (package for package in packages if package["name"] == name):
+            for package in by_name[name]:
                 pending += package.get("dependencies", []) + list_selected(extras, package.get("optional-dependencies", {}))
     return {key[0] for key in seen}

@@ -5,13 +5,13 @@ An audit hook sees each module just before it runs, whichever importer has loade
 
 from __future__ import annotations
 
-import csv
 import os
 import sys
+from collections.abc import Iterator
 from types import FrameType, TracebackType
 from typing import Any
 
-from . import INSTALLERS, SITE, Sync, is_installed_by_asaman, locks, read, split_release
+from . import INSTALLERS, SITE, Sync, check_packages, is_installed_by_asaman, locks, read, split_release
 
 
 class NotYourWheel(BaseException):
@@ -31,7 +31,7 @@ def explain(info: str, syncs: list[Sync]) -> str | None:
     """Returns why the package in this .dist-info directory is refused, or None if no sync is responsible for it."""
     name, version = split_release(info)
     subject = f"error: {ascii(f'{name} {version}')[1:-1]} in {describe_environment()}"
-    if any(f"{name}=={version}" in sync["stopped"] for sync in syncs):
+    if any(f"{name}=={version}" in sync.stopped for sync in syncs):
         return f"{subject} is a release that asaman has stopped\nhint: to see why, and what you can do, run: asaman sync"
     is_from_folder = b'"dir_info"' in read(info + "/direct_url.json")
     if is_from_folder or not any(locks.is_synced(sync, name) for sync in syncs):
@@ -40,32 +40,51 @@ def explain(info: str, syncs: list[Sync]) -> str | None:
     return f"{subject} {problem}\nhint: to install your own wheels, run: asaman sync"
 
 
-def is_python_starting() -> bool:
+def list_running_modules() -> Iterator[str]:
+    """Yields the name of each module on this thread's stack."""
     frame: FrameType | None = sys._getframe()
-    while frame and frame.f_globals.get("__name__") != "site":
+    while frame:
+        yield str(frame.f_globals.get("__name__"))
         frame = frame.f_back
-    return frame is not None
+
+
+def is_python_starting() -> bool:
+    return "site" in list_running_modules()
 
 
 def is_installer_running() -> bool:
-    """An installer that lives in this environment needs its dependencies."""
+    """An installer that lives in this environment needs its dependencies, however it was started."""
     folder, program = os.path.split(sys.argv[0] if sys.argv else "")
     name = os.path.basename(folder) if program == "__main__.py" else program
-    return name.rstrip("0123456789.") in {*INSTALLERS, "pip-compile", "pip-sync", "piptools"}
+    names = {name.rstrip("0123456789."), *(module.partition(".")[0] for module in list_running_modules())}
+    return not names.isdisjoint({*INSTALLERS, "pip-compile", "pip-sync", "piptools"})
+
+
+def is_in_worker() -> bool:
+    threading, process = sys.modules.get("threading"), sys.modules.get("multiprocessing.process")
+    return bool((threading and threading.current_thread() is not threading.main_thread()) or (process and process.parent_process()))
 
 
 class Refusal:
-    def __init__(self, syncs: list[Sync], suspects: list[str]) -> None:
+    def __init__(self) -> None:
         self.messages: dict[str, str] = {}  # The keys are the paths of refused files.
         self.startup_lines: set[bytes] = set()
+        self.is_auditing = False
+
+    def update(self, syncs: list[Sync], suspects: list[str]) -> None:
+        messages = {}
         for info in suspects:
             message = explain(info, syncs)
             if message is None:
                 continue
-            for path in (row[0] for row in csv.reader(read(info + "/RECORD").decode(errors="replace").splitlines()) if row):
-                self.messages[os.path.normpath(os.path.join(SITE, path))] = message
+            for path in (row.rsplit(",", 2)[0].strip('"') for row in read(info + "/RECORD").decode(errors="replace").splitlines()):
+                messages[os.path.normpath(os.path.join(SITE, path))] = message
                 if path.endswith(".pth"):
                     self.startup_lines.update(line.strip() for line in read(path).decode("utf-8-sig", "replace").encode().splitlines())
+        self.messages = messages
+        if messages and not self.is_auditing:
+            self.is_auditing = True
+            sys.addaudithook(self.audit)
 
     def audit(self, event: str, arguments: tuple[Any, ...]) -> None:
         __tracebackhide__ = True  # pytest then shows only the failed import.
@@ -82,13 +101,16 @@ class Refusal:
 
     def refuse_module(self, path: str | None) -> None:
         __tracebackhide__ = True
-        message = self.messages.get(path or "")
-        if message is None or is_installer_running():
+        if path is None or path not in self.messages or is_installer_running():
             return
         if is_python_starting():
             # Python must still start, or no installer could mend the environment. It ignores this error for `sitecustomize`.
-            raise ImportError(message, name=os.path.basename(str(path)).partition(".")[0])
-        if "multiprocessing.process" in sys.modules and sys.modules["multiprocessing.process"].parent_process():
+            raise ImportError(self.messages[path], name=os.path.basename(path).partition(".")[0])
+        check_packages(False)  # A sync may have finished meanwhile.
+        message = self.messages.get(path)
+        if message is None:
+            return
+        if is_in_worker():
             raise RuntimeError(message)  # A pool would wait forever for a worker that has ended.
         print_traceback = sys.excepthook
 
@@ -100,3 +122,6 @@ class Refusal:
 
         sys.excepthook = print_error
         raise NotYourWheel(message)
+
+
+REFUSAL = Refusal()
