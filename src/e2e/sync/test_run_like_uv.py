@@ -30,8 +30,8 @@ def lock_with_groups(app, main, **groups):
 @pytest.fixture
 def app(shared, project, index):
     set_up_project_and_index(shared, project, index, "uv")
-    scripts = "[console_scripts]\ntool = tool:main\n"
-    index.publish(make_release("tool", "1", {"tool/__init__.py": "def main():\n    print('own tool')\n", "tool-1.dist-info/entry_points.txt": scripts}))
+    scripts = {"tool-1.dist-info/entry_points.txt": "[console_scripts]\ntool = tool:main\n"}
+    index.publish(make_release("tool", "1", {"tool/__init__.py": "def main():\n    print('own tool')\n"} | scripts))
     project.write({"show.py": SHOW_SCRIPT, "docs/page": "", "colour.env": "export COLOUR='dark red' # a comment\n"})
     lock_with_groups(project, ["web==1"], dev=["tool==1"], lint=["lint==1"], docs=["extra==1"])
     project.run("git init -qb main; asaman sync --group lint")
@@ -49,6 +49,7 @@ def test_run_adds_groups_and_saves_nothing(app):
         app.run("asaman run --group docs python -c 'import extra, lint; print(extra.ORIGIN)'", "ours")
     assert not is_full_run(app, "asaman run --group docs true")
     app.run("touch uv.lock verified-uv.txt; .venv/bin/python -c 'import extra'; asaman run python -c 'import extra'")
+    app.run("asaman run --group docs true; asaman run --locked --group docs true", "not in the saved settings", code=1)
     app.run("asaman run --only-binary web true", "saves no option", "asaman sync --only-binary=web", code=2)
     assert_nothing_to_commit(app)
     app.run("asaman run --locked python -c 'import extra'", "No module named", code=1)
@@ -73,9 +74,19 @@ def test_run_keeps_changes_and_sync_saves_them_before_it_restores(app):
     assert Path(copy).read_text() == "EDIT = 4\n"
 
 
+def test_run_keeps_nothing_that_came_with_a_published_wheel(app, index):
+    index.publish(make_release("fork", "1", {"web/__init__.py": "ORIGIN = 'fork'\n"}))
+    app.run(f"uv pip install --python .venv fork lint==2; ln -s /usr/share $(echo {SITE_PACKAGES})/linked")
+    app.run("asaman run python -c 'import web; print(web.ORIGIN)'", "ours")
+    assert sorted(installed_package_origins(app).keys() & {"lint-1", "lint-2", "extra-1"}) == ["lint-1"]
+
+    app.run(f"rm {SITE_PACKAGES}/linked; echo > $(echo {SITE_PACKAGES})/tool/table.py; asaman sync --no-dev", "tool/table.py")
+
+
 def test_run_takes_the_options_of_uv_or_refuses_them(app, subtests):
     inline = '# /// script\n# dependencies = [\n#   "web",\n# ]\n# ///\n'
-    app.write({"inline.py": inline, "tasks": "#!/usr/bin/env -S asaman run -q\nimport web\nprint(web.ORIGIN)\n", "../sitecustomize.py": "print('own')\n"})
+    app.write({"inline.py": inline, "plain.py": inline.replace('"web",', "") + "#" * 80 + '\n"""Text"""\nprint("plain")\n'})
+    app.write({"tasks": "#!/usr/bin/env -S asaman run -q\nimport web\nprint(web.ORIGIN)\n", "../sitecustomize.py": "print('own')\n"})
     app.run("chmod +x tasks; mkdir ../away")
     working = {
         "asaman run --env-file colour.env sh -c 'echo $COLOUR'": "dark red",
@@ -87,6 +98,7 @@ def test_run_takes_the_options_of_uv_or_refuses_them(app, subtests):
         "cd ../away; asaman run --directory ../project/docs ls": "page",
         "cd ../away; ../project/tasks": "ours",
         "asaman run ./tasks": "ours",
+        "asaman run plain.py": "plain",
         f"PYTHONPATH=.. '{CHECKOUT}/asaman' run python -c pass": re.compile(r"\Aown\n\Z"),
     }
     for command, expected in working.items():

@@ -48,8 +48,8 @@ def main(
     arguments: list[str], program_file: str, find_uv: Callable[[], str], sync: Callable[[list[str], list[str]], tuple[int, bytes]]
 ) -> None:
     """`sync` takes asaman's arguments and the JVM's options, and returns the exit code and the RunCommand.Launch that the JVM has printed."""
-    request = RunArguments(arguments)
     variables = read_caller_variables()
+    request = RunArguments(arguments)
     variables = {**read_env_files(request.env_files, variables, find_uv), **variables}
     directory = os.getcwd()
     change_directory(request.project or directory)

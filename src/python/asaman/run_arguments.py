@@ -17,7 +17,7 @@ FLAGS = """--all-extras --all-groups --allow-empty-requirements --frozen --herme
 FLAGS += ["--no-hermetic", "--help", "--help-all", "--version", "-h", "-V"]  # The parser adds these itself.
 # These options of uv change nothing, as asaman never writes the lock and downloads no Python of uv.
 NEEDLESS = ["--frozen", "--no-progress", "--no-python-downloads"]
-ALIASES = {"--dev": ["--group=dev"], "-p": ["--python"], "-m": ["--module"], "-s": ["--script"], "-r": ["--requirement"], "-o": ["--output"]}
+ALIASES = {"-p": "--python", "-m": "--module", "-s": "--script", "-r": "--requirement", "-o": "--output"}
 PATH_OPTIONS = ["--requirement", "--output", "--cache-dir", "--bundle"]
 # What to do instead of each option or variable of uv that would change what runs.
 REFUSED = {
@@ -33,11 +33,12 @@ REFUSED = {
     "--exact": "pass `--locked`, which also removes what your lock file lacks",
     "--active": 'set UV_PROJECT_ENVIRONMENT="$VIRTUAL_ENV"',
     "--gui-script": "run `asaman run pythonw SCRIPT`",
-    "-U --upgrade -P --upgrade-package --upgrade-group --resolution --prerelease --no-sources": "pass it to `uv lock`, and then run without it",
+    "-U --upgrade -P --upgrade-package --upgrade-group --resolution --prerelease": "pass it to `uv lock`, and then run without it",
+    "--no-sources UV_NO_SOURCES": "use it for `uv lock`, and then run without it",
+    "--no-binary": "remove it, or pass `--no-binary NAME` to `asaman sync` for a package that you take as a published wheel",
     "--reinstall --reinstall-package": "run `asaman sync`, which restores every changed file",
     "--fix": "run `asaman sync --fix`",
 }
-INLINE_DEPENDENCIES = rb"(?m)^# /// script\s*\n(?:#(?! ///).*\n)*?#\s*dependencies\s*=\s*\[(?:\s|#[^\n'\"]*)*['\"]"
 MAX_SCRIPT_BYTES = 1 << 20
 
 
@@ -65,7 +66,9 @@ def split(arguments: list[str]) -> tuple[list[tuple[str, str | None]], list[str]
             equals = ""
         refuse_if_unsupported(name)
         if name in ALIASES:
-            rest[:0] = [ALIASES[name][0] + (f"={value}" if equals else "")]
+            rest.insert(0, ALIASES[name] + (f"={value}" if equals else ""))
+        elif name == "--dev":  # A sync takes that group by default.
+            options = [option for option in options if option[0] != "--no-dev"]
         elif name not in NEEDLESS:
             options.append((name, value if equals else None if name in FLAGS or not rest else rest.pop(0)))
     return options, rest
@@ -88,6 +91,13 @@ def is_script(path: str) -> bool:
     return not split(shebang[1].split())[1] if shebang else False
 
 
+def has_inline_dependencies(script: str) -> bool:
+    """Looks for a list of dependencies that is not empty, in the block of PEP 723."""
+    block = re.search(rb"(?m)^# /// script\r?\n((?:#(?! ///).*\n)*)# ///", read_start(script, MAX_SCRIPT_BYTES))
+    toml = b"\n".join(line[1:].partition(b"#")[0] for line in block[1].splitlines()) if block else b""
+    return bool(re.search(rb"(?m)^[ \t]*dependencies\s*=\s*\[\s*['\"]", toml))
+
+
 def is_in_project(directory: str) -> bool:
     parent = os.path.dirname(directory)
     return os.path.exists(os.path.join(directory, "pyproject.toml")) or (parent != directory and is_in_project(parent))
@@ -97,7 +107,8 @@ def change_directory(directory: str) -> None:
     try:
         os.chdir(directory)
     except OSError as error:
-        raise CannotStart(f"cannot change to '{directory}'", Hint("check the path of `--directory` or `--project`"), cause=str(error.strerror)) from None
+        hint = Hint("check the path of `--directory` or `--project`")
+        raise CannotStart(f"cannot change to '{directory}'", hint, cause=str(error.strerror)) from None
 
 
 class RunArguments:
@@ -111,12 +122,12 @@ class RunArguments:
             options[:] = [option for option in options if option not in found]
             return [value or "" for _, value in found]
 
-        for variable in filter(is_on, ("UV_ISOLATED", "UV_NO_PROJECT")):
+        for variable in filter(is_on, ("UV_ISOLATED", "UV_NO_PROJECT", "UV_NO_SOURCES")):
             refuse_if_unsupported(variable)
-        change_directory([os.environ.get("UV_WORKING_DIR") or os.curdir, *take("--directory")][-1])
+        change_directory([os.environ.pop("UV_WORKING_DIR", "") or os.curdir, *take("--directory")][-1])
         env_files = [path for value in take("--env-file") for path in value.split()] or os.environ.get("UV_ENV_FILE", "").split()
         self.env_files = [] if take("--no-env-file") or is_on("UV_NO_ENV_FILE") else env_files
-        self.project = [os.environ.get("UV_PROJECT", ""), *take("--project")][-1]
+        self.project = [os.environ.pop("UV_PROJECT", ""), *take("--project")][-1]
         if self.project.endswith("pyproject.toml"):
             self.project = os.path.dirname(self.project) or os.curdir
         is_module, has_script_option = bool(take("--module")), bool(take("--script"))
@@ -126,8 +137,8 @@ class RunArguments:
             if not any(name == "--requirement" for name, _ in options):
                 self.use_project_of_script(self.command[0])
             self.command = ["python", *self.command]
-        elif self.command[:1] == ["-"] or (self.command and self.command[0] and os.path.isfile(os.path.join(self.command[0], "__main__.py"))):
-            self.command = ["python", *self.command] if self.command[0] == "-" or os.path.dirname(self.command[0]) else self.command
+        elif self.command and self.command[0] and (self.command[0] == "-" or os.path.isfile(os.path.join(self.command[0], "__main__.py"))):
+            self.command = ["python", *self.command]
         if is_on("UV_NO_SYNC"):
             options.append(("--no-sync", None))
         self.is_quiet = any(name in ("-q", "--quiet") for name, _ in options)
@@ -137,7 +148,7 @@ class RunArguments:
             self.sync_options += [name] if value is None else [name, os.path.abspath(value) if is_moved_path else value]
 
     def use_project_of_script(self, script: str) -> None:
-        if re.search(INLINE_DEPENDENCIES, read_start(script, MAX_SCRIPT_BYTES)):
+        if has_inline_dependencies(script):
             from shlex import quote
 
             hint = Hint("to lock them, and run the script on your own wheels, run", f"uv lock --script {quote(script)}",

@@ -118,7 +118,7 @@ public record Sync(
       log.memory().markUncacheable();
     }
     return SyncReport.of(
-        saved.plan(),
+        wanted.plan(),
         environment,
         wheel ->
             wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
@@ -136,7 +136,8 @@ public record Sync(
         "`asaman run` saves no option, and your settings lack `"
             + String.join(" ", unsavableOptions)
             + "`",
-        plan.request().syncHint("to save it, run", unsavableOptions));
+        plan.request()
+            .syncHint("to save it, run", plan.request().withSavedPythons(unsavableOptions)));
     List<CratePatch> patches = new CrateUpgradeStep(engine, log).run(plan);
     if (!patches.isEmpty()) {
       plan =

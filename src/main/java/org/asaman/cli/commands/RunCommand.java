@@ -43,7 +43,7 @@ public final class RunCommand extends SyncCommand {
   /// The options that `asaman sync` would save in the settings, apart from groups and extras.
   private static final Pattern SAVED_OPTION_PATTERN =
       Pattern.compile(
-          "--(only-binary|no-binary|python|platform|(no-)?hermetic|toolchain|output|no-hash|repair|plat|strip|build-deps|source-date-epoch|exclude-newer)(=.*)?");
+          "--(only-binary|python|platform|(no-)?hermetic|toolchain|output|no-hash|repair|plat|strip|build-deps|source-date-epoch|exclude-newer)(=.*)?");
 
   private static final String FILE_OPTION = "--requirement";
 
@@ -135,7 +135,14 @@ public final class RunCommand extends SyncCommand {
     // The first two install nothing. The others read standard input or take an optional value, both
     // of which belong to the command.
     removeOptions(
-        "--dry-run", "--no-install", "--accept", "--reason", "--upgrade", "--check-all", "--fix");
+        "--dry-run",
+        "--no-install",
+        "--accept",
+        "--reason",
+        "--upgrade",
+        "--check-all",
+        "--fix",
+        "--no-binary");
     setOptionDescription("--no-dev", "Do not install the `dev` dependency group.");
     setOptionDescription(
         "--locked",

@@ -52,12 +52,15 @@ public record FactCache(Optional<DiskCacheStore> store) {
     return Digest.ofUtf8(key.toString());
   }
 
-  /// Returns the digest of asaman's jar. Only tests load the classes from a folder.
+  /// Returns the digest of asaman's jar, or of the run-time image that has its classes. Only tests
+  /// load them from a folder.
   static String identifyOwnCode(DiskCacheStore store) {
+    URI source =
+        URI.create(FactCache.class.getProtectionDomain().getCodeSource().getLocation().toString());
     Path code =
-        Path.of(
-            URI.create(
-                FactCache.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        source.getScheme().equals("jrt")
+            ? Path.of(System.getProperty("java.home"), "lib", "modules")
+            : Path.of(source);
     return Files.isDirectory(code)
         ? code.toString()
         : ExceptionTranslator.read(

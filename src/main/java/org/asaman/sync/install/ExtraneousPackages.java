@@ -112,6 +112,36 @@ final class ExtraneousPackages {
     return removals;
   }
 
+  /// Tests whether even `asaman run` removes an extraneous package. It keeps what the user has
+  /// added, but neither a package of the project, nor one that came with another installer's copy
+  /// of such a package or with a stopped release.
+  ///
+  /// @param covered the names of the packages that the project syncs
+  Predicate<Release> findUnwelcome(
+      VirtualEnvironment environment, Set<String> covered, Predicate<Release> isStopped) {
+    Predicate<Release> isCovered = release -> covered.contains(release.name().value());
+    Predicate<Release> isForeign = release -> !environment.distInfo(release).isInstalledByAsaman();
+    Predicate<Release> isRefused = isStopped.or(isCovered.and(isForeign));
+    if (environment.releases().stream().noneMatch(isRefused)) {
+      return isCovered;
+    }
+    Set<ProjectName> brought = findNeeded(environment, isRefused, locked.get().requirements());
+    brought.removeAll(
+        findNeeded(
+            environment,
+            release ->
+                !brought.contains(release.name())
+                    && !isCovered.test(release)
+                    && !environment.firstPartyReleases().contains(release),
+            List.of()));
+    Set<Release> unwelcome =
+        environment.releases().stream()
+            .filter(release -> brought.contains(release.name()))
+            .filter(isForeign)
+            .collect(Collectors.toSet());
+    return isCovered.or(unwelcome::contains);
+  }
+
   /// Warns about each installed package that has another version than the application's lock, or
   /// whose requirements conflict with an installed version.
   void warn(VirtualEnvironment environment, List<Release> others, ProgressListener listener) {

@@ -123,7 +123,12 @@ public final class InstallStep {
       Path folder = target.environment().folder();
       VirtualEnvironment old = VirtualEnvironment.of(folder);
       deleted.addAll(old.releases());
+      List<Message> edits =
+          old.releases().stream()
+              .flatMap(release -> new LocalChanges(old, engine.store()).saveEdits(release).stream())
+              .toList();
       new OutdatedEnvironment(target.environment(), project.input()).delete();
+      edits.forEach(log::warn);
       log.report(new SyncChange.Replaced(folder, old.pythonVersion()));
     }
 
@@ -195,7 +200,11 @@ public final class InstallStep {
             saved.files().selectAllowingUnhashed(request.input(), python.markers()),
             wanted,
             hasher);
-    Predicate<Release> mustGo = request.isRun() ? claim.findRefused() : _ -> true;
+    Predicate<Release> isStopped = claim.findStopped();
+    Predicate<Release> mustGo =
+        request.isRun()
+            ? unplanned.findUnwelcome(environment, claim.listCovered(), isStopped)
+            : _ -> true;
     List<LocalProjectInputs> projects =
         local.folders().stream()
             .map(folder ->
@@ -203,13 +212,12 @@ public final class InstallStep {
                     folder, planner.resources().environment(), manifest, log.memory()))
             .toList();
     for (int round = 0; ; round++) {
-      LocalChanges changes =
-          new LocalChanges(
-              environment,
-              VenvDifferences.compute(environment, expected, request.output(), python));
+      LocalChanges changes = findLocalChanges();
+      VenvDifferences found =
+          VenvDifferences.compute(environment, expected, request.output(), python);
       Map<Release, List<String>> edited =
-          request.isRun() ? changes.findEditedPackages(expected) : Map.of();
-      VenvDifferences drift = changes.drift().without(edited.keySet());
+          request.isRun() ? changes.findEditedPackages(found, expected) : Map.of();
+      VenvDifferences drift = found.without(edited.keySet());
       EnvironmentCleanup cleanup = new EnvironmentCleanup(environment, manifest);
       List<VerificationFinding> strays = cleanup.removeStrays(drift);
       List<Release> others =
@@ -223,7 +231,8 @@ public final class InstallStep {
           round == 0 ? findProjectsForUvToCheck(local, folders) : List.of();
       List<Release> extraneous =
           unplanned.toRemove(environment, others, manifest, venv.isProjectLocal());
-      List<Release> obsolete = extraneous.stream().filter(mustGo).toList();
+      List<Release> obsolete =
+          others.stream().filter(isStopped.or(mustGo.and(extraneous::contains))).toList();
       boolean hasWork =
           round < MAX_ROUNDS
               && !(obsolete.isEmpty()
@@ -235,11 +244,13 @@ public final class InstallStep {
         failIfAny(
             strays.stream()
                 .filter(stray -> stray.type() == FindingType.INSTALLED_LINK)
+                .filter(
+                    link -> !request.isRun() || changes.isInTheWay(link.path(), expected.values()))
                 .map(InstallStep::describe)
                 .toList());
       }
       if (hasWork) {
-        apply(obsolete, wheels, folders, claim, changes);
+        apply(obsolete, wheels, folders, claim);
       }
       if (installLocal(undecided, OwnProjectInstaller.Rebuild.IF_UV_FINDS_IT_OUTDATED) || hasWork) {
         continue;
@@ -251,10 +262,12 @@ public final class InstallStep {
       }
       List<VerificationFinding> code =
           strays.stream().filter(stray -> !drift.strayDataFiles().contains(stray)).toList();
-      if (round < MAX_ROUNDS
-          && !request.isRun()
-          && !venv.isShared()
-          && changes.removeGenerated(code, expected.keySet(), planner.resources().store(), log)) {
+      List<Message> generated =
+          round < MAX_ROUNDS && !request.isRun()
+              ? changes.removeGenerated(code, manifest.files())
+              : List.of();
+      if (!generated.isEmpty()) {
+        generated.forEach(log::warn);
         hasRemovedFiles = true;
         environment = readEnvironment();
         continue;
@@ -289,11 +302,14 @@ public final class InstallStep {
       return report(
           drift,
           legacy.links(),
-          strays,
+          strays.stream().filter(drift.strayDataFiles()::contains).toList(),
           unplanned.findMissing(environment, wanted),
           new EnvironmentReport.Kept(
               edited.values().stream().flatMap(List::stream).toList(),
-              !extraneous.isEmpty() || !code.isEmpty() || wanted.files().size() > selectedCount));
+              request.mode() == SyncRequest.Mode.RUN_UNSAVED
+                  || !extraneous.isEmpty()
+                  || !code.isEmpty()
+                  || wanted.files().size() > selectedCount));
     }
   }
 
@@ -322,6 +338,10 @@ public final class InstallStep {
             installedFrom(folder)
                 .anyMatch(release -> LocalProjectInputs.isInstalledByUv(environment, release)))
         .toList();
+  }
+
+  private LocalChanges findLocalChanges() {
+    return new LocalChanges(environment, planner.resources().store());
   }
 
   private Stream<Release> installedFrom(LocalProjectFolder folder) {
@@ -368,8 +388,7 @@ public final class InstallStep {
       List<Release> obsolete,
       List<WheelFile> wheels,
       List<LocalProjectFolder> folders,
-      WheelClaim claim,
-      LocalChanges changes)
+      WheelClaim claim)
       throws InterruptedException {
     // The package manager runs the environment's Python, which executes any installed `.pth` file.
     // So install the wheels afterwards, unless the manager itself lives in this environment.
@@ -392,7 +411,7 @@ public final class InstallStep {
         environment.releases().stream()
             .filter(release -> removed.contains(release) || replaced.contains(release.name()))
             .toList();
-    changes.saveEdits(outgoing, planner.resources().store(), log);
+    outgoing.forEach(release -> findLocalChanges().saveEdits(release).forEach(log::warn));
     outgoing.forEach(release -> files.addAll(environment.listInstalledFiles(release)));
     wheels.forEach(wheel ->
         files.addAll(InstalledWheelComparer.listFilesToInstall(environment, hasher.read(wheel))));
@@ -430,9 +449,18 @@ public final class InstallStep {
         LocalPackages.installed(environment, folders).stream()
             .flatMap(release -> environment.listInstalledFiles(release).stream())
             .toList());
+    Map<Path, List<Message>> edits =
+        LocalPackages.installed(environment, folders).stream()
+            .collect(
+                Collectors.toMap(
+                    environment::distInfoDirectory,
+                    findLocalChanges()::saveEdits,
+                    (first, _) -> first));
     Map<Path, Instant> before = readInstallTimes();
     ownProjects.install(folders, rebuild, planner.indexClients(request.build(), List.of(input)));
     Map<Path, Instant> after = readInstallTimes();
+    edits.keySet().removeIf(distInfo -> Objects.equals(before.get(distInfo), after.get(distInfo)));
+    edits.values().forEach(warnings -> warnings.forEach(log::warn));
     if (rebuild != OwnProjectInstaller.Rebuild.ALWAYS && after.equals(before)) {
       return false;
     }

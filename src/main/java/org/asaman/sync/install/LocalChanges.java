@@ -2,40 +2,44 @@ package org.asaman.sync.install;
 
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.asaman.check.input.venv.InstalledDistInfo;
 import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.check.venv.InstalledWheelComparer;
-import org.asaman.check.venv.OverwrittenFile;
 import org.asaman.check.venv.VenvDifferences;
 import org.asaman.check.venv.WheelFileHashes;
 import org.asaman.formats.archive.ArchiveMemberPaths;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelPath;
+import org.asaman.formats.wheel.WheelRecordFile;
 import org.asaman.gate.facts.FindingType;
 import org.asaman.gate.facts.VerificationFinding;
 import org.asaman.host.cache.DiskCacheStore;
-import org.asaman.host.event.ProgressListener;
 
 /// The files that the user or a package has edited or added in an environment. `asaman run` keeps
 /// them, and a sync saves a copy of each before it restores the wheels.
-record LocalChanges(VirtualEnvironment environment, VenvDifferences drift) {
-  /// Returns the edited files of each package that differs from its wheel in no other way.
-  Map<Release, List<String>> findEditedPackages(Map<Release, WheelFileHashes> wheels) {
+record LocalChanges(VirtualEnvironment environment, DiskCacheStore store) {
+  /// Returns the edited files of each package that differs from its wheel or project in no other
+  /// way.
+  Map<Release, List<String>> findEditedPackages(
+      VenvDifferences drift, Map<Release, WheelFileHashes> wheels) {
     Map<Release, List<String>> edited = new TreeMap<>();
     drift
         .findingsByRelease()
         .forEach((release, findings) -> {
           InstalledDistInfo info = environment.distInfo(release);
           WheelFileHashes wheel = wheels.get(release);
-          if (wheel != null
-              && info.isInstalledByAsaman()
-              && InstalledWheelComparer.isInstalledFrom(info, wheel)) {
+          if (wheel == null
+              ? environment.firstPartyReleases().contains(release)
+              : info.isInstalledByAsaman() && InstalledWheelComparer.isInstalledFrom(info, wheel)) {
             List<String> paths = listEditedFiles(release);
             if (!paths.isEmpty()
                 && findings.stream()
@@ -48,60 +52,63 @@ record LocalChanges(VirtualEnvironment environment, VenvDifferences drift) {
     return edited;
   }
 
+  /// A file that another package has installed in its place is no edit.
   private List<String> listEditedFiles(Release release) {
-    Set<String> overwritten =
-        drift.overwrittenFiles().stream().map(OverwrittenFile::path).collect(Collectors.toSet());
-    return environment.distInfo(release).listEditedFiles().stream()
-        .map(environment::relativizeToSitePackages)
-        .filter(path -> !overwritten.contains(path))
-        .toList();
+    Set<String> paths = new TreeSet<>(environment.distInfo(release).listEditedFiles());
+    for (InstalledDistInfo other :
+        paths.isEmpty() ? List.<InstalledDistInfo>of() : environment.packages()) {
+      Map<String, WheelRecordFile.Entry> recorded = other.readHashedEntries();
+      paths.removeIf(path ->
+          recorded.containsKey(path)
+              && recorded.get(path).hasSha256(environment.files().sha256(path)));
+    }
+    return paths.stream().map(environment::relativizeToSitePackages).toList();
   }
 
-  /// Saves the edited files of packages that are about to be replaced or removed.
-  void saveEdits(List<Release> releases, DiskCacheStore store, ProgressListener listener) {
-    for (Release release : releases) {
-      listEditedFiles(release).forEach(path -> save("the edited", path, store, listener));
-    }
+  /// Saves the edited files of a package, and returns the warnings to show if it is replaced.
+  List<Message> saveEdits(Release release) {
+    return listEditedFiles(release).stream().map(path -> save("the edited", path)).toList();
   }
 
-  /// Saves and deletes the modules that have appeared inside the packages of these wheels, such as
-  /// the tables of a parser. Returns whether there were any.
-  boolean removeGenerated(
-      List<VerificationFinding> strays,
-      Set<Release> releases,
-      DiskCacheStore store,
-      ProgressListener listener) {
-    if (strays.isEmpty()) {
-      return false;
+  /// Saves and deletes the modules that have appeared inside a package, such as the tables of a
+  /// parser. Returns a warning for each.
+  ///
+  /// @param ownFiles the files that asaman has installed, also those that this run has removed
+  List<Message> removeGenerated(List<VerificationFinding> strays, Set<String> ownFiles) {
+    List<Message> warnings = new ArrayList<>();
+    for (VerificationFinding stray : strays) {
+      Path file = environment.sitePackages().resolve(stray.path());
+      if (stray.type() == FindingType.INSTALLED_STRAY
+          && isInPackage(ArchiveMemberPaths.parent(stray.path()), ownFiles)
+          && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        warnings.add(save("the added", stray.path()));
+        EnvironmentCleanup.delete(file);
+      }
     }
-    Set<String> packages =
-        environment.releases().stream()
-            .filter(releases::contains)
-            .flatMap(release -> environment.listInstalledFiles(release).stream())
-            .filter(path -> !path.startsWith("../") && !WheelPath.isInDistInfo(path))
-            .map(ArchiveMemberPaths::topLevelDirectory)
-            .filter(directory -> !directory.isEmpty())
-            .collect(Collectors.toSet());
-    List<String> paths =
-        strays.stream()
-            .filter(stray -> stray.type() == FindingType.INSTALLED_STRAY)
-            .map(VerificationFinding::path)
-            .filter(path ->
-                packages.contains(ArchiveMemberPaths.topLevelDirectory(path))
-                    && Files.isRegularFile(
-                        environment.sitePackages().resolve(path), LinkOption.NOFOLLOW_LINKS))
-            .toList();
-    for (String path : paths) {
-      save("the added", path, store, listener);
-      EnvironmentCleanup.delete(environment.sitePackages().resolve(path));
-    }
-    return !paths.isEmpty();
+    return warnings;
   }
 
-  private void save(String kind, String path, DiskCacheStore store, ProgressListener listener) {
-    listener.warn(
-        Message.of("removing " + kind + " " + path + " from " + environment.root())
-            .withDetail(
-                "saved a copy as " + store.backUp(environment.sitePackages().resolve(path))));
+  private static boolean isInPackage(String directory, Set<String> ownFiles) {
+    return !directory.isEmpty()
+        && !directory.startsWith("..")
+        && (ownFiles.contains(directory + "/__init__.py")
+            || isInPackage(ArchiveMemberPaths.parent(directory), ownFiles));
+  }
+
+  /// Whether uv would follow this link while it installs the wheels or removes a package.
+  boolean isInTheWay(String link, Collection<WheelFileHashes> wheels) {
+    return Stream.concat(
+            wheels.stream()
+                .flatMap(wheel ->
+                    InstalledWheelComparer.listFilesToInstall(environment, wheel).stream()),
+            environment.packages().stream()
+                .flatMap(info -> info.readHashedEntries().keySet().stream())
+                .map(environment::relativizeToSitePackages))
+        .anyMatch(path -> (path + "/").startsWith(link + "/"));
+  }
+
+  private Message save(String kind, String path) {
+    return Message.of("removing " + kind + " " + path + " from " + environment.root())
+        .withDetail("saved a copy as " + store.backUp(environment.sitePackages().resolve(path)));
   }
 }

@@ -45,14 +45,16 @@ record WheelClaim(Guard guard, GuardState state, Set<String> distInfos) {
     return new WheelClaim(guard, guard.describe(project.input(), input, guarded), wheels.keySet());
   }
 
-  /// Tests whether an installed package that this sync does not install could not run: it is one of
-  /// the project's, or an earlier sync has stopped it. Call this before [#write].
-  Predicate<Release> findRefused() {
-    Set<String> synced = Set.copyOf(state.get(GuardState.Field.SYNCED));
+  /// Tests whether an earlier sync has stopped a release. Call this before [#write] lifts the
+  /// stops.
+  Predicate<Release> findStopped() {
     Set<String> stopped = Set.copyOf(guard.readState().get(GuardState.Field.STOPPED));
-    return release ->
-        synced.contains(release.name().value())
-            || stopped.contains(release.name() + "==" + release.withoutLocal().version());
+    return release -> stopped.contains(release.name() + "==" + release.withoutLocal().version());
+  }
+
+  /// Returns the packages of which the guard refuses another installer's copy.
+  Set<String> listCovered() {
+    return Set.copyOf(state.get(GuardState.Field.SYNCED));
   }
 
   boolean isCurrent(VirtualEnvironment environment) {

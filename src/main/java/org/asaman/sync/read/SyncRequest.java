@@ -307,6 +307,18 @@ public record SyncRequest(
     return Hint.command(text, command);
   }
 
+  /// Adds the saved Pythons to options that name another, as `--python` replaces the saved list.
+  public List<String> withSavedPythons(List<String> options) {
+    Stream<String> saved =
+        layout.rootSettings().findSyncConfig(input()).stream()
+            .filter(table ->
+                table.hermetic()
+                    && options.stream().anyMatch(option -> option.startsWith("--python=")))
+            .flatMap(table -> table.pythons().stream())
+            .map("--python="::concat);
+    return Stream.concat(saved, options.stream()).distinct().toList();
+  }
+
   /// Suggests a sync that passes `option` once for each value.
   public Hint syncHint(String text, String option, List<?> values) {
     return syncHint(

@@ -72,6 +72,19 @@ public final class UpdateStep {
     checkComments.clear();
     if (request.locked()) {
       checkComments.putAll(listed.checkComments());
+      StoppedUpdates stopped = new StoppedUpdates(plan.project());
+      List<String> stops =
+          checkComments.values().stream()
+              .filter(comment ->
+                  comment.status() == CheckComment.Status.UNREACHABLE
+                      && stopped.contains(comment.release()))
+              .map(comment ->
+                  comment.release().displayName()
+                      + " is listed as unchecked, but a sync has since stopped it")
+              .toList();
+      if (!stops.isEmpty()) {
+        throw request.wouldChange(request.verifiedFile(), stops);
+      }
       reportPending(request);
       return unchecked(Fact.IS_LOCKED_SYNC);
     }
