@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -330,12 +331,14 @@ public record BuildLockStalenessReport(
       PythonBuildTarget target,
       Optional<LinuxPlatformTag> platform) {
     Set<DistributionFile> selectedWheels = new HashSet<>();
+    Function<RequirementLine, Optional<DistributionFile>> published = lock.indexPublishedWheels();
     List<LockedPackage> requestedEntries = lock.requestedPackages();
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
       if (selection.downloadsWheel(input, line, target)) {
         Optional<DistributionFile> wheel =
-            lock.findPublishedWheel(line)
+            published
+                .apply(line)
                 .filter(file -> new PinnedWheelValidator(lock, line, file).isPlausible());
         if (wheel.isPresent()) {
           selectedWheels.add(wheel.get());

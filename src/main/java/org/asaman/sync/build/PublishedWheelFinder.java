@@ -47,6 +47,7 @@ final class PublishedWheelFinder {
           "the package is only for other systems, so limit its requirement with a marker such as `; sys_platform == \"win32\"`");
 
   private final SyncPlan plan;
+  private final Map<Optional<ProjectName>, List<PlannedWheel>> wheelsByName;
   private final Lazy<SdistFinder> finder;
   private final ComputeOnceMap<RequirementLine, Optional<List<WheelName>>> wheels =
       new ComputeOnceMap<>();
@@ -54,6 +55,8 @@ final class PublishedWheelFinder {
 
   PublishedWheelFinder(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
+    this.wheelsByName =
+        plan.wheels().stream().collect(Collectors.groupingBy(planned -> planned.line().project()));
     this.finder =
         new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdistIndex()));
   }
@@ -104,10 +107,8 @@ final class PublishedWheelFinder {
   }
 
   private List<PlannedWheel> wheelsOf(OnlyBinaryOptionValue name) {
-    return plan.wheels().stream()
-        .filter(planned ->
-            planned.line().project().equals(Optional.of(name.name()))
-                && planned.target().key().isCoveredBy(name))
+    return wheelsByName.getOrDefault(Optional.of(name.name()), List.of()).stream()
+        .filter(planned -> planned.target().key().isCoveredBy(name))
         .toList();
   }
 

@@ -1,9 +1,11 @@
 package org.asaman.sync.install;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.build.lock.file.LockedInterpreter;
@@ -21,7 +23,10 @@ import org.asaman.sync.read.WheelFile;
 ///
 /// @param ready the wheels that are up to date
 /// @param pending the wheels that a sync must first build or download
-record AvailableWheels(WheelsToInstall ready, List<PlannedWheel> pending) {
+record AvailableWheels(
+    WheelsToInstall ready,
+    List<PlannedWheel> pending,
+    Map<ProjectName, PlannedWheel> pendingByName) {
   static AvailableWheels of(SyncPlan plan, InstallTarget target) {
     PythonInterpreter python = target.python();
     List<RequirementLine> lines = target.selectLines(plan);
@@ -33,23 +38,27 @@ record AvailableWheels(WheelsToInstall ready, List<PlannedWheel> pending) {
             .findFirst()
             .map(plan::wheels)
             .orElseGet(plan::wheels);
+    Set<RequirementLine> selected = Set.copyOf(lines);
     Map<RequirementLine, PlannedWheel> pending = new LinkedHashMap<>();
     candidates.stream()
-        .filter(planned -> plan.original(planned).isMissing() && lines.contains(planned.line()))
+        .filter(planned -> plan.original(planned).isMissing() && selected.contains(planned.line()))
         .forEach(planned -> pending.putIfAbsent(planned.line(), plan.original(planned)));
 
+    Map<ProjectName, PlannedWheel> byName = new HashMap<>();
+    pending
+        .values()
+        .forEach(planned -> nameOf(planned).ifPresent(name -> byName.putIfAbsent(name, planned)));
     return new AvailableWheels(
         targets.stream().anyMatch(other -> other.status().isEmpty())
             ? new WheelsToInstall(Map.of())
             : target.selectWheels(
                 plan, lines.stream().filter(line -> !pending.containsKey(line)).toList()),
-        List.copyOf(pending.values()));
+        List.copyOf(pending.values()),
+        byName);
   }
 
   Optional<PlannedWheel> findPending(ProjectName name) {
-    return pending.stream()
-        .filter(planned -> nameOf(planned).equals(Optional.of(name)))
-        .findFirst();
+    return Optional.ofNullable(pendingByName.get(name));
   }
 
   /// Whether the sync is responsible for this package.

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.asaman.build.lock.file.BuildLock;
 import org.asaman.build.lock.file.LockedInterpreter;
@@ -30,6 +31,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.host.index.BestWheelSelector;
+import org.asaman.host.index.DistributionFile;
 import org.asaman.host.platform.LinuxTargetPlatform;
 import org.asaman.host.python.PythonInterpreter;
 import org.asaman.sync.read.WheelFile;
@@ -50,12 +52,14 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     Map<Release, List<WheelFile>> anyLocal =
         wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
     BestWheelSelector choice = new BestWheelSelector(python::tags);
+    Function<RequirementLine, Optional<DistributionFile>> published = lock.indexPublishedWheels();
     List<LockedPackage> locked = lock.requestedPackages();
     Map<ProjectName, Entry> byName = new TreeMap<>();
     List<RequirementLine> missing = new ArrayList<>();
     for (RequirementLine line : lines) {
       Optional<WheelFile> match =
-          lock.findPublishedWheel(line)
+          published
+              .apply(line)
               .map(file -> WheelName.parse(file.filename()).release())
               .or(() ->
                   locked.stream()

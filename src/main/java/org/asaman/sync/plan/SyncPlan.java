@@ -61,6 +61,9 @@ public final class SyncPlan {
     WheelReuseCheck reuse = new WheelReuseCheck(project, fetched);
     for (SyncTarget target : project.targets()) {
       List<PlannedWheel> earlier = List.copyOf(wheels);
+      Map<ProjectName, List<WheelFile>> ownByName =
+          built.getOrDefault(target.key(), List.of()).stream()
+              .collect(Collectors.groupingBy(wheel -> wheel.release().name()));
       for (RequirementLine line : target.input().lines()) {
         PlannedWheel missing =
             new PlannedWheel(
@@ -74,7 +77,7 @@ public final class SyncPlan {
             missing.release().isEmpty()
                 ? missing
                 : shared(missing, earlier)
-                    .or(() -> fromThisRun(missing))
+                    .or(() -> fromThisRun(missing, ownByName))
                     .orElseGet(() -> existing(missing, reuse)));
       }
     }
@@ -123,8 +126,9 @@ public final class SyncPlan {
         planned.published().map(file -> List.of(file.filename(), file.hashes())));
   }
 
-  private Optional<PlannedWheel> fromThisRun(PlannedWheel missing) {
-    return built.getOrDefault(missing.target().key(), List.of()).stream()
+  private static Optional<PlannedWheel> fromThisRun(
+      PlannedWheel missing, Map<ProjectName, List<WheelFile>> builtByName) {
+    return builtByName.getOrDefault(missing.lockedRelease().name(), List.of()).stream()
         .filter(wheel -> missing.accepts(wheel.release()))
         .findFirst()
         .map(wheel -> missing.with(PlannedWheel.Action.KEEP, Optional.of(wheel)));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.build.lock.file.BuildLock;
@@ -20,6 +21,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.host.cache.DiskCacheStore;
+import org.asaman.host.concurrent.Lazy;
 import org.asaman.host.index.DistributionFile;
 import org.asaman.host.index.FileHasher;
 import org.asaman.host.index.settings.PackageIndexOptions;
@@ -39,6 +41,8 @@ public final class WheelOwnership {
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
   private final List<BuildLock> locks;
+  private final Supplier<Map<String, List<DistributionFile>>> publishedByName =
+      new Lazy<>(this::groupPublishedWheels);
   private final OutputAsInputGuard folder;
   private final DiskCacheStore store;
   private final ProjectGit git;
@@ -208,10 +212,8 @@ public final class WheelOwnership {
 
   /// Returns the URLs or paths that a published wheel was downloaded from, according to the locks.
   private Stream<URI> origins(WheelFile wheel) {
-    String name = wheel.fileName();
-    return locks.stream()
-        .flatMap(lock -> lock.publishedWheels().stream())
-        .filter(file -> name.equals(file.filename()) && file.hashes().contains(wheel.hash()))
+    return publishedByName.get().getOrDefault(wheel.fileName(), List.of()).stream()
+        .filter(file -> file.hashes().contains(wheel.hash()))
         .map(DistributionFile::url);
   }
 
@@ -250,5 +252,11 @@ public final class WheelOwnership {
                     .noneMatch(own -> PathCanonicalizer.of(file).equals(PathCanonicalizer.of(own)))
                 && ProjectDependencyFiles.readText(file).contains(wheel.digest().hash()))
         .findFirst();
+  }
+
+  private Map<String, List<DistributionFile>> groupPublishedWheels() {
+    return locks.stream()
+        .flatMap(lock -> lock.publishedWheels().stream())
+        .collect(Collectors.groupingBy(DistributionFile::filename));
   }
 }

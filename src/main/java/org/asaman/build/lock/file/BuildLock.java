@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.build.buildenv.resolver.ExcludeNewerCutoff;
@@ -161,7 +162,23 @@ public record BuildLock(
   /// Returns the published wheel that the build lock file pins for a requirement, if any. Such pins
   /// exist for `only-binary` packages, which are downloaded instead of built.
   public Optional<DistributionFile> findPublishedWheel(RequirementLine requirement) {
-    return publishedWheels.stream()
+    return findWheel(publishedWheels, requirement);
+  }
+
+  /// Returns [#findPublishedWheel] in a form that is quick for many requirements.
+  public Function<RequirementLine, Optional<DistributionFile>> indexPublishedWheels() {
+    Map<Optional<ProjectName>, List<DistributionFile>> byName =
+        publishedWheels.stream()
+            .collect(
+                Collectors.groupingBy(
+                    wheel -> WheelName.tryParse(wheel.filename()).map(WheelName::name)));
+    return requirement ->
+        findWheel(byName.getOrDefault(requirement.project(), List.of()), requirement);
+  }
+
+  private static Optional<DistributionFile> findWheel(
+      List<DistributionFile> wheels, RequirementLine requirement) {
+    return wheels.stream()
         .filter(wheel ->
             !(requirement.target() instanceof RequirementTarget.Git)
                 && requirement.target().fileName().map(wheel.filename()::equals).orElse(true)
