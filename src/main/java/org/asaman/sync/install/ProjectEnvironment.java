@@ -117,7 +117,7 @@ public record ProjectEnvironment(
     throwUsageIf(
         !exists(),
         "there is no virtual environment at " + folder(),
-        Hint.of("run `asaman sync` first, or omit `--no-sync` and UV_NO_SYNC"));
+        Hint.of("omit `--no-sync` and UV_NO_SYNC, so that asaman creates it"));
     return folder().toAbsolutePath().normalize();
   }
 
