@@ -26,6 +26,7 @@ import org.asaman.build.steps.output.BuildResult;
 import org.asaman.build.steps.scheduler.PackageBuildOutcome;
 import org.asaman.cluster.RemoteBuildClient;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.CommandScope;
 import org.asaman.host.cache.FileDependentResultCache;
 import org.asaman.host.event.ProgressEvent;
 import org.asaman.host.event.ProgressListener;
@@ -79,12 +80,13 @@ final class WheelBuildServiceTest {
             folder.resolve("r.txt"), "--no-index\n%s --hash=sha256:%s\n".formatted(sdist, hash));
     BuildRequest request = BuildRequest.of(requirements, folder.resolve("wheels"));
     List<ProgressEvent> firstEvents = Collections.synchronizedList(new ArrayList<>());
-    Path wheel = firstWheel(service.run(request, firstEvents::add));
+    Path wheel = firstWheel(CommandScope.run(() -> service.run(request, firstEvents::add)));
     byte[] originalBytes = Files.readAllBytes(wheel);
     Files.writeString(wheel, "something else");
     List<ProgressEvent> secondEvents = Collections.synchronizedList(new ArrayList<>());
 
-    assertThat(firstWheel(service.run(request, secondEvents::add))).isEqualTo(wheel);
+    assertThat(firstWheel(CommandScope.run(() -> service.run(request, secondEvents::add))))
+        .isEqualTo(wheel);
 
     assertThat(wheel).hasBinaryContent(originalBytes);
     assertThat(secondEvents).noneMatch(ProgressEvent.Phase.class::isInstance);
@@ -93,7 +95,8 @@ final class WheelBuildServiceTest {
             firstEvents.stream().filter(ProgressEvent.Warning.class::isInstance).toList());
     Files.writeString(requirements, Files.readString(requirements) + "\n");
     List<ProgressEvent> thirdEvents = Collections.synchronizedList(new ArrayList<>());
-    assertThat(firstWheel(service.run(request, thirdEvents::add))).isEqualTo(wheel);
+    assertThat(firstWheel(CommandScope.run(() -> service.run(request, thirdEvents::add))))
+        .isEqualTo(wheel);
     assertThat(thirdEvents).anyMatch(ProgressEvent.Phase.class::isInstance);
   }
 
