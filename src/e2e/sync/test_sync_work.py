@@ -56,8 +56,9 @@ def test_sync_does_no_work_twice(shared, project, index):
     assert count_opens(trace(app, "sync"), sdist) <= 1, "the cached facts need no more than a check of the sdist's hash"
 
     app.commit()
-    app.run("sleep 0.1; asaman sync --no-dev; git checkout -q old")
-    calls = [line for line in trace(app, "sync") if re.search(r'site-packages/large[^"]*\.py"|site-packages/large-1.dist-info/\w+"', line)]
+    # A build of the project itself has no sandbox, so a sync looks at every file again after it.
+    app.run("sleep 0.1; asaman sync --no-install-project; git checkout -q old")
+    calls = [line for line in trace(app, "sync --no-install-project") if re.search(r'site-packages/large([^"]*\.py|-1.dist-info/\w+)"', line)]
     paths = Counter(re.search(r'site-packages/([^"]*)"', line)[1] for line in calls)
     assert len(paths) > 400 and max(paths.values()) == 1, paths.most_common(3)
     assert not [line for line in calls if "openat(" in line]

@@ -4,7 +4,8 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.input.TeeInputStream;
 import org.apache.commons.io.output.ProxyOutputStream;
 import org.asaman.formats.archive.ArchiveMemberSink;
@@ -34,7 +36,7 @@ public final class UnpackedArchive implements AutoCloseable {
 
   /// One call of a sink.
   private interface Event {
-    void replay(ArchiveMemberSink sink, RandomAccessFile content) throws IOException;
+    void replay(ArchiveMemberSink sink, SeekableByteChannel content) throws IOException;
   }
 
   private final Path contentFile;
@@ -110,11 +112,11 @@ public final class UnpackedArchive implements AutoCloseable {
 
   /// The content of one file, which costs nothing until it is read.
   private static class Range extends BulkReadInputStream {
-    private final RandomAccessFile content;
+    private final SeekableByteChannel content;
     private final long end;
     private long position;
 
-    Range(RandomAccessFile content, File file) {
+    Range(SeekableByteChannel content, File file) {
       this.content = content;
       this.position = file.offset();
       this.end = position + file.fingerprint().size();
@@ -122,10 +124,9 @@ public final class UnpackedArchive implements AutoCloseable {
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      int count = (int) Math.min(length, end - position);
+      int count = (int) Math.min(Math.min(length, BUFFER_BYTES), end - position);
       if (count > 0) {
-        content.seek(position);
-        content.readFully(bytes, offset, count);
+        IOUtils.readFully(content.position(position), ByteBuffer.wrap(bytes, offset, count));
         position += count;
       }
       return count == 0 && length > 0 ? -1 : count;
@@ -134,7 +135,7 @@ public final class UnpackedArchive implements AutoCloseable {
 
   /// Passes each member to `sink`, in the order of the archive.
   public void visit(ArchiveMemberSink sink) throws IOException {
-    try (RandomAccessFile content = new RandomAccessFile(contentFile.toFile(), "r")) {
+    try (SeekableByteChannel content = Files.newByteChannel(contentFile)) {
       for (Event event : events) {
         event.replay(sink, content);
       }
@@ -149,7 +150,7 @@ public final class UnpackedArchive implements AutoCloseable {
   /// Opens a regular file, by its path in the archive.
   public InputStream open(String path) throws IOException {
     File file = Objects.requireNonNull(files.get(path), path);
-    RandomAccessFile content = new RandomAccessFile(contentFile.toFile(), "r");
+    SeekableByteChannel content = Files.newByteChannel(contentFile);
     return new Range(content, file) {
       @Override
       public void close() throws IOException {

@@ -13,6 +13,7 @@ import org.apache.commons.io.function.IORunnable;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.DirectoryLister;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.host.concurrent.Backoff;
 import org.asaman.host.files.AtomicFile;
 import org.asaman.host.process.OperatingSystem;
@@ -36,6 +37,7 @@ public record ChildJvmLauncher(Path classesFolder) {
             Backoff.class,
             DirectoryLister.class,
             Digest.class,
+            FileAccessTracker.class,
             Problem.class,
             OperatingSystem.class,
             ChildJvmLauncher.class)) {

@@ -17,7 +17,7 @@ final class RunInputsTest {
 
   @ParameterizedTest
   @CsvSource({"manifest.json, true", "module.py, false", "added.pth, false"})
-  void isUncacheableIfAnotherFileChangesDuringCheck(String name, boolean isCacheable)
+  void isNotReusableIfAnotherFileChangesDuringCheck(String name, boolean isCacheable)
       throws Exception {
     Files.writeString(folder.resolve("module.py"), "");
     try (DiskCacheStore store = DiskCacheStore.open(cache)) {
@@ -27,7 +27,12 @@ final class RunInputsTest {
       Thread.sleep(20);
       Files.writeString(folder.resolve(name), "MARKER = 1");
       inputs.trackChecked(folder, folder.resolve("manifest.json"));
-      assertThat(inputs.snapshot().isPresent()).isEqualTo(isCacheable);
+      assertThat(
+              inputs
+                  .snapshot()
+                  .map(snapshot -> snapshot.trees().get(folder))
+                  .equals(TreeSnapshot.take(folder)))
+          .isEqualTo(isCacheable);
     }
   }
 
