@@ -117,7 +117,7 @@ public record ProjectEnvironment(
     throwUsageIf(
         !exists(),
         "there is no virtual environment at " + folder(),
-        Hint.of("omit `--no-sync` and UV_NO_SYNC, so that asaman creates it"));
+        Hint.of("use `asaman run` without `--no-sync` and UV_NO_SYNC, to create it"));
     return folder().toAbsolutePath().normalize();
   }
 
