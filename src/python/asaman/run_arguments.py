@@ -12,8 +12,8 @@ from asaman.launcher import CannotStart
 from asaman.messages import Hint
 
 # The options of RunCommand.java that take no value. RunCommandTest compares the two lists.
-FLAGS = """--all-extras --all-groups --allow-empty-requirements --frozen --hermetic --keep-failed --locked --module --no-build --no-dev
---no-env-file --no-hash --no-index --no-install-project --no-sync --quiet --repair --script --strip --verbose -m -q -s -v""".split()
+FLAGS = """--all-extras --all-groups --allow-empty-requirements --fix --frozen --hermetic --keep-failed --locked --module --no-build
+--no-dev --no-env-file --no-hash --no-index --no-install-project --no-sync --quiet --repair --script --strip --verbose -m -q -s -v""".split()
 FLAGS += ["--no-hermetic", "--help", "--help-all", "--version", "-h", "-V"]  # The parser adds these itself.
 # These options of uv change nothing, as asaman never writes the lock and downloads no Python of uv.
 NEEDLESS = ["--frozen", "--no-progress", "--no-python-downloads"]
@@ -35,9 +35,7 @@ REFUSED = {
     "--gui-script": "run `asaman run pythonw SCRIPT`",
     "-U --upgrade -P --upgrade-package --upgrade-group --resolution --prerelease": "pass it to `uv lock`, and then run without it",
     "--no-sources UV_NO_SOURCES": "use it for `uv lock`, and then run without it",
-    "--no-binary": "remove it, or pass `--no-binary NAME` to `asaman sync` for a package that you take as a published wheel",
     "--reinstall --reinstall-package": "run `asaman sync`, which restores every changed file",
-    "--fix": "run `asaman sync --fix`",
 }
 MAX_SCRIPT_BYTES = 1 << 20
 

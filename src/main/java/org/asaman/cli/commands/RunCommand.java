@@ -1,5 +1,7 @@
 package org.asaman.cli.commands;
 
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -134,15 +136,9 @@ public final class RunCommand extends SyncCommand {
             .getFirst());
     // The first two install nothing. The others read standard input or take an optional value, both
     // of which belong to the command.
-    removeOptions(
-        "--dry-run",
-        "--no-install",
-        "--accept",
-        "--reason",
-        "--upgrade",
-        "--check-all",
-        "--fix",
-        "--no-binary");
+    removeOptions("--dry-run", "--no-install", "--accept", "--reason", "--upgrade", "--check-all");
+    setOptionDescription("--fix", "Refused, as only `asaman sync` changes your settings.");
+    setOptionDescription("--no-binary", "Refused, as only `asaman sync` changes your settings.");
     setOptionDescription("--no-dev", "Do not install the `dev` dependency group.");
     setOptionDescription(
         "--locked",
@@ -166,6 +162,10 @@ public final class RunCommand extends SyncCommand {
   @Override
   public Integer call() throws InterruptedException {
     console.reserveStdout();
+    throwUsageIf(
+        applySuggestedFixes || !noBinaryOption.values.isEmpty(),
+        "`asaman run` changes no setting, so it refuses `--fix` and `--no-binary`",
+        Hint.of("pass the option to `asaman sync` once, and then remove it here"));
     if (!noSync) {
       return super.call();
     }

@@ -23,6 +23,7 @@ import org.asaman.check.input.venv.VirtualEnvironment;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -124,8 +125,19 @@ record Guard(Path site, SyncRequest request) {
         : List.of(String.valueOf(checksum.getValue()));
   }
 
+  /// The code of an earlier asaman still guards the environment, so it does not count.
   boolean isOutdated(GuardState state) {
-    return !listChanges(state).isEmpty();
+    return listChanges(state).entrySet().stream()
+        .anyMatch(change ->
+            change.getValue().isEmpty()
+                || !GuardFiles.isCode(
+                    PortablePath.relativize(site, change.getKey()),
+                    Digest.ofUtf8(read(change.getKey())).hash()));
+  }
+
+  /// Like [#isOutdated], and also true for earlier code that can be replaced.
+  boolean needsUpdate(GuardState state) {
+    return Files.isWritable(site) ? !listChanges(state).isEmpty() : isOutdated(state);
   }
 
   /// Saves `state`, or with `guard = false` removes what an earlier sync has saved.

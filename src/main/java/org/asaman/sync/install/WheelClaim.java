@@ -58,7 +58,7 @@ record WheelClaim(Guard guard, GuardState state, Set<String> distInfos) {
   }
 
   boolean isCurrent(VirtualEnvironment environment) {
-    return listUnmarked(environment).isEmpty() && !guard.isOutdated(state);
+    return listUnmarked(environment).isEmpty() && !guard.needsUpdate(state);
   }
 
   private Set<String> listUnmarked(VirtualEnvironment environment) {
