@@ -58,7 +58,7 @@ def split(arguments: list[str]) -> tuple[list[tuple[str, str | None]], list[str]
         word = rest.pop(0)
         if word == "--":
             break
-        name, equals, value = word.partition("=") if word.startswith("--") else (word[:2], word[2:], word[2:])
+        name, equals, value = word.partition("=") if word.startswith("--") else (word[:2], word[2:], re.sub("^=", "", word[2:]))
         if name in FLAGS and equals and not word.startswith("--"):  # As in `-qm`.
             rest.insert(0, "-" + value)
             equals = ""
