@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from harness import CHECKOUT, seed
-from sync.sample_projects import all_built_from_source, installed_package_origins, lock_dependencies, set_up_project_and_index
+from sync.sample_projects import all_built_from_source, installed_package_origins, lock_dependencies, make_fake_wheel_and_sdist, set_up_project_and_index
 from sync.test_sync_guard import make_release
 from sync.test_sync_replay import SITE_PACKAGES, is_full_run
 
@@ -75,10 +75,11 @@ def test_run_keeps_changes_and_sync_saves_them_before_it_restores(app):
 
 
 def test_run_keeps_nothing_that_came_with_a_published_wheel(app, index):
-    index.publish(make_release("fork", "1", {"web/__init__.py": "ORIGIN = 'fork'\n"}))
-    app.run(f"uv pip install --python .venv fork lint==2; ln -s /usr/share $(echo {SITE_PACKAGES})/linked")
+    index.publish(make_release("fork", "1", {"fork.py": "", "web/__init__.py": "ORIGIN = 'fork'\n"}))
+    index.publish(make_fake_wheel_and_sdist("lint", "3", "large"))
+    app.run(f"uv pip install --python .venv --refresh fork lint==3; ln -s /usr/share $(echo {SITE_PACKAGES})/linked")
     app.run("asaman run python -c 'import web; print(web.ORIGIN)'", "ours")
-    assert sorted(installed_package_origins(app).keys() & {"lint-1", "lint-2", "extra-1"}) == ["lint-1"]
+    assert sorted(installed_package_origins(app).keys() & {"fork-1", "lint-1", "lint-3", "large-2"}) == ["fork-1", "lint-1"]
 
     app.run(f"rm {SITE_PACKAGES}/linked; echo > $(echo {SITE_PACKAGES})/tool/table.py; asaman sync --no-dev", "tool/table.py")
 
