@@ -7,7 +7,13 @@ from pathlib import Path
 
 import pytest
 from harness import CHECKOUT, seed
-from sync.sample_projects import all_built_from_source, installed_package_origins, lock_dependencies, make_fake_wheel_and_sdist, set_up_project_and_index
+from sync.sample_projects import (
+    all_built_from_source,
+    installed_package_origins,
+    lock_dependencies,
+    make_fake_wheel_and_sdist,
+    set_up_project_and_index,
+)
 from sync.test_sync_guard import make_release
 from sync.test_sync_replay import SITE_PACKAGES, is_full_run
 
