@@ -70,9 +70,9 @@ public final class UpdateStep {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     checkComments.clear();
+    StoppedUpdates stopped = new StoppedUpdates(plan.project());
     if (request.locked()) {
       checkComments.putAll(listed.checkComments());
-      StoppedUpdates stopped = new StoppedUpdates(plan.project());
       List<String> stops =
           checkComments.values().stream()
               .filter(comment ->
@@ -110,7 +110,7 @@ public final class UpdateStep {
               listed,
               comment ->
                   comment.status() == CheckComment.Status.UNREACHABLE
-                      && !new StoppedUpdates(plan.project()).contains(comment.release()));
+                      && !stopped.contains(comment.release()));
       case PENDING -> {}
       // The check of the backlog can record their stops, and one of those must not keep it from
       // starting.
