@@ -53,7 +53,7 @@ public final class FileAccessTracker {
     return ScopedValue.where(UNTRACKED, true).call(action);
   }
 
-  /// Declares that the files in a folder are no inputs, because asaman itself makes them.
+  /// Stops tracking the files in a folder that asaman itself writes, such as the cache.
   public static void exclude(Path folder) {
     current().excludedFolders.add(toKey(folder));
   }
@@ -101,7 +101,8 @@ public final class FileAccessTracker {
         : InputFile.asOfNow(file);
   }
 
-  /// Keeps `..`, which leads elsewhere after a link.
+  /// Makes a path absolute. Does not normalize `..`, because `link/..` need not be the folder that
+  /// holds the link.
   private static Path toKey(Path file) {
     Path absolute = file.toAbsolutePath();
     return absolute.toString().contains("..") ? absolute : absolute.normalize();

@@ -21,7 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 public record FactCache(Optional<DiskCacheStore> store) {
   public static final FactCache NONE = new FactCache(Optional.empty());
 
-  /// Escapes let a text keep half of a surrogate pair, as a Python literal may have it.
+  /// Escapes all characters beyond ASCII, because a Python string literal can contain a lone
+  /// surrogate, which UTF-8 cannot encode.
   private static final Supplier<ObjectWriter> WRITER =
       new Lazy<>(() -> JsonMapper.shared().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII));
 

@@ -29,7 +29,7 @@ import org.asaman.host.sdist.SourceTree.Entry;
 /// All files must be inside one top-level folder, such as `demo-1.0/`. That folder may have any
 /// name, and is stripped from the paths.
 public final class SdistReader implements ArchiveMemberSink {
-  /// Stores the content of an archive member.
+  /// Stores the content of an archive member, whose digest is already known.
   interface ContentWriter {
     void write(String path, boolean executable, InputStream content, Digest digest)
         throws IOException;

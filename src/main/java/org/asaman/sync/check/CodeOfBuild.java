@@ -57,7 +57,7 @@ record CodeOfBuild(SourcePackage source, DiskCacheStore store, boolean mayCompil
   /// @param publishedFile downloads the published wheel into the cache, which few comparisons need
   SortedMap<String, File> find(
       WheelFile wheel, WheelContentsComparison listings, Supplier<Path> publishedFile) {
-    // Git may replace a wheel in the project at any time.
+    // Cache results only for a wheel in the cache. Git could replace one in the project midway.
     FactCache facts = store.has(wheel.digest()) ? store.facts() : FactCache.NONE;
     Supplier<WheelFileTree> opener =
         () -> new WheelFileTree(wheel.fileName(), wheel.preferBlob(store), store);

@@ -112,9 +112,9 @@ final class ExtraneousPackages {
     return removals;
   }
 
-  /// Tests whether even `asaman run` removes an extraneous package. It keeps what the user has
-  /// added, but neither a package of the project, nor one that came with another installer's copy
-  /// of such a package or with a stopped release.
+  /// Returns a test for the extraneous packages that `asaman run` removes: those that the project
+  /// syncs, and the dependencies of a stopped release or of another installer's copy of a synced
+  /// package. A run keeps all others.
   ///
   /// @param covered the names of the packages that the project syncs
   Predicate<Release> findUnwelcome(

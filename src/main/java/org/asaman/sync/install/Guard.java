@@ -125,7 +125,8 @@ record Guard(Path site, SyncRequest request) {
         : List.of(String.valueOf(checksum.getValue()));
   }
 
-  /// The code of an earlier asaman still guards the environment, so it does not count.
+  /// Whether a file of the guard must change. The guard code of an earlier asaman version counts as
+  /// current, because it still works.
   boolean isOutdated(GuardState state) {
     return listChanges(state).entrySet().stream()
         .anyMatch(change ->
@@ -135,7 +136,8 @@ record Guard(Path site, SyncRequest request) {
                     Digest.ofUtf8(read(change.getKey())).hash()));
   }
 
-  /// Like [#isOutdated], and also true for earlier code that can be replaced.
+  /// Like [#isOutdated], but also true if a writable environment has the guard code of an earlier
+  /// asaman version.
   boolean needsUpdate(GuardState state) {
     return Files.isWritable(site) ? !listChanges(state).isEmpty() : isOutdated(state);
   }
@@ -182,7 +184,7 @@ record Guard(Path site, SyncRequest request) {
                 + "\n"
                 + String.join("\n", files.keySet())
             : "";
-    // The file only saves time, so a read-only environment does without it.
+    // The guard works without times.txt, only more slowly, so skip it in a read-only environment.
     if (!read(site.resolve(GuardFiles.TIMES)).equals(text)
         && Files.isWritable(site.resolve(GuardFiles.PACKAGE))) {
       write(site.resolve(GuardFiles.TIMES), text);

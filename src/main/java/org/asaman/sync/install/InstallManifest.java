@@ -50,8 +50,8 @@ final class InstallManifest {
   private final Map<String, Set<String>> generated = new TreeMap<>();
 
   /// The files that the last build of a local project installed, and that asaman cannot explain by
-  /// the project's source, such as the import hook of a backend. Each follows its package's
-  /// identity.
+  /// the project's source, such as the import hook of a backend. Each entry is the package's
+  /// [#identity], a space, and the file's path.
   private final Set<String> unexplained = new TreeSet<>();
 
   /// Reads the manifest. A missing or corrupt file counts as empty.

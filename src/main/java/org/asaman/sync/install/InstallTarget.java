@@ -154,7 +154,7 @@ public record InstallTarget(
     for (Release release : installed) {
       List<RequirementLine> candidates =
           Objects.requireNonNullElse(others.remove(Optional.of(release.name())), List.of());
-      // Conflicting extras lock several versions.
+      // If conflicting extras lock several versions of the package, take the installed one.
       candidates.stream()
           .filter(line -> candidates.size() == 1 || line.allows(release))
           .findFirst()

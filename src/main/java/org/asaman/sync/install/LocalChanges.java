@@ -52,7 +52,8 @@ record LocalChanges(VirtualEnvironment environment, DiskCacheStore store) {
     return edited;
   }
 
-  /// A file that another package has installed in its place is no edit.
+  /// Returns a package's changed files, except those that another installed package has overwritten
+  /// with its own.
   private List<String> listEditedFiles(Release release) {
     Set<String> paths = new TreeSet<>(environment.distInfo(release).listEditedFiles());
     for (InstalledDistInfo other :

@@ -121,7 +121,8 @@ public record WheelFile(
         AvailableWheelInventory.hasRecord(file));
   }
 
-  /// Returns the cache's copy if there is one, because facts about that are kept.
+  /// Returns the path of the wheel's copy in the cache, or else `file`. Checks can reuse their
+  /// earlier results only for a copy in the cache.
   public Path preferBlob(DiskCacheStore store) {
     return store.has(digest) ? store.verifiedPath(digest) : file;
   }

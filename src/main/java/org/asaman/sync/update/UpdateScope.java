@@ -2,7 +2,8 @@ package org.asaman.sync.update;
 
 /// Which releases a sync compares with their commits.
 public enum UpdateScope {
-  /// Only those that have never had their turn, so that `asaman run` waits for no host twice.
+  /// Only the releases that no sync has tried to check, so that `asaman run` does not wait for an
+  /// unreachable code host again.
   NEW,
   /// Also those whose code host did not answer an earlier sync.
   PENDING,
